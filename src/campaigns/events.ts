@@ -1,4 +1,7 @@
-/** How a campaign tells its caller what it does. Campaigns print nothing themselves. */
+/**
+ * The events through which a campaign (a command such as `test` or `explore`) reports its progress to the caller.
+ * Campaigns print nothing themselves.
+ */
 import { InterruptedStart } from '../core/errors.ts';
 import type { ProgramLine } from '../environments/environment.ts';
 import type { BugFacts } from '../report/bug-facts.ts';
@@ -22,7 +25,9 @@ export interface FinishedSeeds {
   suspected: number;
   /** The number of client operations. Excludes the workloads `commands` and `races`, which report `comparisons`. */
   operations: number;
-  /** The number of comparisons of data dumps in the workload `commands`, plus the number of races checked in `races`. */
+  /**
+   * The number of comparisons of data dumps in the workload `commands`, plus the number of races checked in `races`.
+   */
   comparisons: number;
 }
 
@@ -47,7 +52,8 @@ export type CampaignEvent =
   /** `count` is null if only time limits the seeds. */
   | { readonly type: 'seeds-started'; readonly count: number | null; readonly isSimulated: boolean }
   /**
-   * Emitted every second while a node program or a store is tested. `isLate` means that the `--for` time limit has passed.
+   * Emitted every second while a node program or a store is tested. `isLate` means that the `--for` time limit has
+   * passed.
    */
   | {
       readonly type: 'seeds-running';
@@ -66,10 +72,15 @@ export type CampaignEvent =
       readonly test: Test;
       readonly path?: string | undefined;
     }
-  /** Asks the observer to write a bug report for the store's maintainers into `folder`, which holds a saved sweep case. */
+  /**
+   * Asks the observer to write a bug report for the store's maintainers into `folder`, which holds a saved sweep case.
+   */
   | { readonly type: 'bug-facts-collected'; readonly facts: BugFacts; readonly folder: RunFolder };
 
-/** What a saved run is to its campaign. It determines which reports the run gets. */
+/**
+ * Why a run was saved, such as `first-failure` for the failing seed that decides a search's verdict. The role
+ * determines which reports are written for the run.
+ */
 export type RunRole = 'result' | 'first-failure' | 'shrunk' | 'never-worked' | 'only-seed' | 'seed';
 
 export interface Observer<OwnEvent = never> {
@@ -78,7 +89,10 @@ export interface Observer<OwnEvent = never> {
   readonly writeReports: (run: FinishedRun, role: RunRole) => Promise<void>;
 }
 
-/** Says where the logs of an interrupted start are, and rethrows. Campaigns report an interruption in their own words. */
+/**
+ * Rethrows `error`. If the user interrupted a cluster while it was starting, first tells the user where its logs are.
+ * That needs a note of its own, because the campaign replaces the error's message with its own text.
+ */
 export function noteLogs(observer: Pick<Observer, 'emit'>, error: unknown): never {
   if (error instanceof InterruptedStart) note(observer, error.message);
   throw error;

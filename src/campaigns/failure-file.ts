@@ -1,6 +1,6 @@
 /**
- * failure.json holds the facts about a saved failure that only its command knows: which options the user had given, and
- * which cases of a sweep had the same result. `harness keep` reads it.
+ * The name of the file in a failed run's folder that `harness keep` reads to add the run to the known failures. It
+ * holds facts that the run's report lacks: which options the user gave, and which cases of a sweep had the same result.
  */
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,6 +21,6 @@ export function writeFailureFile(folder: string | undefined, saved: SavedSymptom
     ignoreErrors(() => writeFileSync(join(folder, failureFile), `${JSON.stringify(saved, omitAlias, 2)}\n`));
 }
 
-/** Copies the file to a shrunk run, which may outlast its original. */
+/** Copies failure.json to the folder of a shrunk run, because the original run may be deleted first. */
 export const copyFailureFile = (from: string, to: string): void =>
   void ignoreErrors(() => copyFileSync(join(from, failureFile), join(to, failureFile)));

@@ -17,7 +17,10 @@ export class GracePeriod implements Disposable {
   readonly #timer: NodeJS.Timeout;
   /** A simulation whose runs reject with an Interruption once the grace period is over. */
   readonly abandoning: Environment = simulation({ abandon: this.#over.signal });
-  /** A simulation whose runs end early once the grace period is over. The runs must also be given the abort signal. */
+  /**
+   * A simulation whose runs end early once the grace period is over. The caller must also pass the constructor's
+   * `signal` to each run.
+   */
   readonly cuttingOff: Environment = simulation({ cutOff: this.#over.signal });
 
   /** The period starts when `signal` is aborted, or at the `deadline`. */

@@ -1,15 +1,25 @@
-/** Decides the verdict of a command in which some failures were like known ones. */
+/**
+ * Decides the verdict of a command whose failures match known bugs. Each known bug is an entry in the folder that
+ * `--failures` names. An entry is open until the bug is fixed, and it may tolerate its failures, so that the command
+ * still exits with 0.
+ */
 import { formatCount, pluralize } from '../core/format.ts';
 import type { FailureSymptom } from '../report/failure-symptom.ts';
 import { type KnownFailures, type LikeCount, nameEntries } from '../report/known-failures.ts';
 import type { RunOutcome, RunReport } from '../report/run-report.ts';
 import { type SeedResult, hasTestedOthers } from './seed-result.ts';
 
-/** What a command tests. An entry of the folder of failures applies only to the same system, workload and options. */
+/**
+ * The system, workload and options that a command tests, such as etcd with the workload `register`. A known failure
+ * records these too, and is compared only with runs that test the same combination.
+ */
 export interface Tested {
   readonly system: string;
   readonly workload: string;
-  /** The options that differ from their defaults, such as `reads=lease`. Those that a search draws are not listed. */
+  /**
+   * The options that differ from their defaults, such as `reads=lease`. Options that `explore` picks at random for each
+   * seed are not listed.
+   */
   readonly options: string;
   /**
    * The folders of the files that options name. For `binary=/opt/db/server`, this holds `{ binary: '/opt/db' }`, and
@@ -20,13 +30,16 @@ export interface Tested {
 
 export interface Comparison {
   readonly tested: Tested;
-  /** Set if an entry with a script tolerates failures, which means that its bug is still there. */
+  /** Set if a tolerated known failure has a script that still fails, which shows that its bug is not fixed. */
   readonly hasOpenBug: true | undefined;
-  /** Sets `like` if an open entry has all of these symptoms. Otherwise sets `unlike`, unless no entry applies. */
+  /**
+   * Compares a run's symptoms with the unfixed known failures. If one of them has all of these symptoms, `like` names
+   * it. Otherwise `unlike` explains the mismatch. Both are missing if no known failure applies to this test.
+   */
   readonly compare: (symptoms: readonly FailureSymptom[], workload?: string) => Pick<SeedResult, 'like' | 'unlike'>;
 }
 
-/** Compares a failed seed or case with the open entries. */
+/** Compares a failed run with the unfixed known failures, and adds `like` or `unlike` to its result. */
 export function withLikeness<Result extends Pick<SeedResult, 'symptoms' | 'workload' | 'like'>>(
   result: Result,
   comparison: Comparison | undefined,
@@ -37,15 +50,21 @@ export function withLikeness<Result extends Pick<SeedResult, 'symptoms' | 'workl
 }
 
 interface Alike extends Omit<KnownFailures, 'hasOthers'> {
-  /** The kind of the first of these failures. */
+  /** The kind of outcome, such as `violated`, of the first run that matched a known failure. */
   readonly kind: RunOutcome['kind'];
-  /** How many of these failures kept their run from testing anything else. */
+  /**
+   * How many of the matching runs could not have shown a second bug, for example because a crash ended them before the
+   * final reads.
+   */
   readonly untested: number;
   /** How many of the other runs had no verdict. Default: none. */
   readonly undecided?: number;
 }
 
-/** `outcome` is the verdict on everything except the failures that are like an entry. */
+/**
+ * Returns a command's final verdict, which accounts for the runs that matched a known failure. `outcome` is the verdict
+ * on all other runs.
+ */
 export function withKnown(outcome: RunOutcome, { kind, untested, undecided = 0, ...counts }: Alike): RunOutcome {
   const { entries, total, unit } = counts;
   if (entries.length === 0) return outcome;
@@ -75,7 +94,7 @@ export function withKnown(outcome: RunOutcome, { kind, untested, undecided = 0, 
   return { ...outcome, headline: `Tolerated ${describe(entries)}, which may hide another bug.`, known };
 }
 
-/** Returns the verdict of a command that has made only this run. */
+/** Returns the verdict of a command that made a single run. The run's failure may be tolerated if it is a known one. */
 export function judgeOnlyRun(
   report: Pick<RunReport, 'outcome' | 'symptoms' | 'coverage' | 'models'>,
   comparison: Comparison | undefined,

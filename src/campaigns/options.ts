@@ -51,11 +51,13 @@ export type RunOptions = StoreOption &
     /** The fraction of calls that must succeed. */
     availability: 'total' | number;
     /**
-     * The events that also count as failures: a crash that a fault may explain, a node that may stay down and does, or a
-     * status that breaks a rule, such as a term that goes back.
+     * The events that also count as failures, such as:
+     * - A node crashes, although an injected fault may explain the crash.
+     * - A node does not start again, although the store's guarantees allow that.
+     * - A node reports an impossible status, such as a term that decreases.
      */
     failOn: readonly FailOn[];
-    /** The folder of known failures. Each failure is compared with its open entries. */
+    /** The folder of known failures. Each new failure is compared with the ones that are not marked as fixed. */
     failures: Path;
     /** The faults to inject, such as `['partition:ring', 'kill']` or `['all']`. */
     nemesis: NemesisList;
@@ -67,7 +69,10 @@ export type RunOptions = StoreOption &
     liveness: boolean;
     /** The time within which replicas must converge, and a simulated node program or store must serve again. */
     recoveryTime: Seconds;
-    /** Like `recoveryTime`, but only for serving again. By default, `explore` derives it. */
+    /**
+     * The time within which the cluster must serve again. Unlike `recoveryTime`, it sets no deadline for replicas to
+     * converge. By default, `explore` derives it from the system's measured timeout.
+     */
     stallTime: Seconds;
     /** The old version for the nemesis `upgrade`: a folder with its programs, such as `./old/bin`, or an image. */
     upgradeFrom: string;
@@ -81,7 +86,7 @@ export type RunOptions = StoreOption &
     attemptTimeout: Seconds;
     /** The time before a client gives up on an operation. */
     operationTimeout: Seconds;
-    /** How slow a store is, such as `failover=30s,restart=20s`. Default: the run measures it. */
+    /** How long the store takes to recover, such as `failover=30s,restart=20s`. Default: measured during the run. */
     timing: Timing;
     nodeCount: number;
     /** The simulated network conditions, such as `{ delay: '1-20', loss: 0.01 }`. */
@@ -152,7 +157,10 @@ export type TestOptions = RunOptions &
      * shorter `timeLimit` does not guarantee. Use it to repeat a run that `explore` stopped at the end of `--for`.
      */
     cutAt: Seconds;
-    /** Swaps nodes so that each fault of the schedule hits the same roles. */
+    /**
+     * Makes the faults of `schedule` follow roles instead of node names. For example, a fault that hit the leader n1
+     * hits n2 if n2 leads in this run.
+     */
     matchRoles: boolean;
     /** The names of a node program's nodes. */
     nodeNames: readonly string[];
@@ -173,7 +181,9 @@ export type ExploreOptions = Omit<RunOptions, 'failOn'> &
     failOn: readonly SearchFailOn[];
     /** The mix of fault patterns. Default: `deep`. */
     search: 'deep' | 'focused' | 'mixed' | 'bursts' | 'classic';
-    /** With `sim`, every seed is simulated. By default, most seeds of the workload `commands` use isolated processes. */
+    /**
+     * With `sim`, every seed is simulated. By default, most seeds of the workload `commands` use isolated processes.
+     */
     env: 'sim';
     /** The time budget of the whole search. */
     for: TimeBudget;
@@ -239,8 +249,9 @@ export type NetworkSweepOptions = Omit<CommonSweepOptions, 'topology' | 'failOn'
     /** How long to wait for rare messages, such as those of a periodic task, in virtual time. */
     rareMessageWait: Seconds;
     /**
-     * The events that also count as failures. Besides those of the other commands, `gateway` is harm from a reply that
-     * was replaced by the error 504, and `unread` makes a sweep with an unread connection inconclusive.
+     * The events that also count as failures. A network sweep accepts two more than the other commands:
+     * - `gateway` counts a violation that occurs after harness has replaced a reply with the HTTP error 504.
+     * - `unread` makes the sweep inconclusive if harness cannot parse some connection, for example because it uses TLS.
      */
     failOn: readonly NetworkFailOn[];
     /** How long a message is delayed. It should outlast every lease. Default: 35 seconds. */
@@ -274,13 +285,19 @@ export type MatrixOptions = Omit<RunOptions, 'workload' | 'set' | 'bug' | 'nemes
 
 /** Where a replay stops a node to write its core file. */
 export type DebugOptions = Optional<{
-  /** A step of the story, counted from 1. */
+  /**
+   * Stops just before this step of the failure's story, the numbered list of events in the run's report. Steps count
+   * from 1, and `key` selects the decisive one.
+   */
   step: number | 'key';
   at: Seconds;
   node: string;
-  /** The line to which the node continues. */
+  /** A breakpoint in the node's source code. From `step` or `at`, the node runs on until it reaches this line. */
   break: { readonly file: string; readonly line: number };
-  /** Stops at the last execution of the line up to the step or time, instead of the next one. */
+  /**
+   * Stops at the last time that the node executed the line `break` before `step` or `at`. By default, the node stops
+   * the next time that it reaches that line.
+   */
   last: boolean;
 }>;
 

@@ -29,7 +29,7 @@ export interface Setup extends Pick<RunSettings, 'onProgramLine' | 'keepData' | 
   readonly catalogue: Catalogue;
   readonly store: string;
   readonly observer: Observer;
-  /** Compares failures with the folder of failures. */
+  /** Compares a run's failure with the known failures that `--failures` names. */
   readonly comparison?: Comparison | undefined;
   /** For tests: replaces the simulation in a sweep's unsaved runs, so that no supervisor is needed. */
   readonly standIn?: Environment | undefined;
@@ -88,7 +88,10 @@ export async function runTest(
   return saveSymptoms(setup, finished);
 }
 
-/** Adds the file that `keep` reads to the folder of a failed run. Returns the run. */
+/**
+ * Writes failure.json into the folder of a failed run, so that `harness keep` can later add the run to the known
+ * failures. Returns the run.
+ */
 export function saveSymptoms(
   setup: Setup,
   finished: FinishedRun,

@@ -1,4 +1,6 @@
-/** A temporary folder for runs that may not be kept. It lies in the results folder, so that a run is saved by moving it. */
+/**
+ * A temporary folder for runs that may not be kept. It lies in the results folder, so that a run is saved by moving it.
+ */
 import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * The search strategies that `--search` selects. For a node program or a store, the tables in explore/tables/ define the
- * kinds of run, and a strategy only chooses among them.
+ * The search strategies that `--search` selects. For a node program or a store, the tables in explore/tables/ define
+ * the kinds of run, and a strategy only chooses among them.
  */
 import type { PlanRequest } from '../run/plan/expand.ts';
 import type { Test } from '../run/plan/plan.ts';
@@ -36,6 +36,9 @@ export const searches: { readonly [Name in Search]: SearchPolicy } = {
 
 export const defaultSearch: Search = 'deep';
 
-/** Whether the seeds draw their workload. They do for a store, unless the user or its definition has chosen one. */
+/**
+ * Whether each seed of a search picks its workload at random. That is so for a store, unless `--workload` or the
+ * store's definition names a workload.
+ */
 export const drawsWorkloads = ({ workload }: PlanRequest, { system }: Test): boolean =>
   system.kind === 'store' && (workload ?? system.workload) === undefined;

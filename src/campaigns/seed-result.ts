@@ -40,20 +40,26 @@ export interface SeedResult {
   /** Sorted by time. Absent if there are none. */
   readonly warnings?: readonly NodeWarning[];
   readonly symptoms?: RunReport['symptoms'];
-  /** Set if the seed failed. See `identifyInBuild`. */
+  /** A key that is equal for seeds with the same failure (see `identifyInBuild`). Set only if the seed failed. */
   readonly identity?: string | undefined;
   /**
-   * Identifies the disk call or connection that this run's fault targets, as in a sweep. A disk call is identified by its
-   * kind and its code location, and a connection by its two services. Empty for a sweep's fault-free run. Missing if the
-   * run has no such target.
+   * Identifies the disk call or connection that this run's fault targets, as in a sweep. A disk call is identified by
+   * its kind and its code location, and a connection by its two services. Empty for a sweep's fault-free run. Missing
+   * if the run has no such target.
    */
   readonly place?: string;
-  /** Set if the seed failed like an entry in the folder of failures. */
+  /** The known failure (see `--failures`) that this seed's failure matches, if any. */
   readonly like?: Likeness | undefined;
   readonly unlike?: RunOutcome['unlike'];
-  /** Set if the seed failed. A store's workload may be known only after its client has been loaded. */
+  /**
+   * The run's workload. Set only if the seed failed. The result carries it because a store's workload may be known only
+   * after its client has been loaded.
+   */
   readonly workload?: string;
-  /** Whether the seed failed, and could not have shown a second failure. */
+  /**
+   * Whether the seed failed without completing its other checks, so that a second bug could have gone unnoticed. For
+   * example, a crash may end the run before the final reads.
+   */
   readonly isUntested?: boolean | undefined;
   readonly excuses?: RunReport['excuses'];
   readonly checks?: RunReport['checks'];
@@ -94,7 +100,7 @@ export interface SeedResult {
 
 export const isFailing = ({ kind }: Pick<SeedResult, 'kind'>): boolean => kind === 'violated' || kind === 'finding';
 
-/** Whether the seed has a failure that is like no entry. A nondeterministic failure always counts as new. */
+/** Whether the seed failed in a way that matches no known failure. A nondeterministic failure always counts as new. */
 export const isNewFailure = (result: SeedResult): boolean =>
   isFailing(result) && (result.like === undefined || result.isNondeterministic === true);
 
@@ -191,8 +197,8 @@ export function seedResult(
     provenVariants[name] = (provenVariants[name] ?? 0) + 1;
   }
   const { ok, fail, info, rejected } = counts;
-  // List the claims that no checker could decide. Skip this for the workload `commands`, where the verdict `unknown` only
-  // means that the run tested too little.
+  // List the claims that no checker could decide. Skip this for the workload `commands`, where the verdict `unknown`
+  // only means that the run tested too little.
   const undecided =
     outcome.kind === 'inconclusive' && report.commandTally === undefined
       ? models.filter(({ judged, valid }) => judged && valid === 'unknown')

@@ -18,8 +18,8 @@ const cleanupFraction = 0.2;
 const pollMs = 100;
 
 /**
- * Enforces the time limit `--for` on the runs that are still in progress. At `endsAt`, a run may cut its main phase short.
- * Some time later, the signal `overdue` fires, and the search abandons all unfinished runs.
+ * Enforces the time limit `--for` on the runs that are still in progress. At `endsAt`, a run may cut its main phase
+ * short. Some time later, the signal `overdue` fires, and the search abandons all unfinished runs.
  */
 export class Deadline implements Disposable {
   /** The end of `--for`, as a value of `Date.now()`, because all threads and processes share that clock. */
@@ -27,7 +27,10 @@ export class Deadline implements Disposable {
   readonly #overdue = new AbortController();
   readonly #timer: NodeJS.Timeout;
 
-  /** `start` is a value of `performance.now()`. No seed is dropped until `hasResult` returns true. */
+  /**
+   * `start` is when the search started, as a value of `performance.now()`. `overdue` does not fire until `hasResult`
+   * returns true, so that the search has at least one result to report.
+   */
   constructor({ seconds }: TimeBudget, start: number, hasResult: () => boolean) {
     const budgetMs = 1000 * seconds;
     const dropsAt = start + budgetMs + (1 - cleanupFraction) * Math.max(minOvertimeMs, overtimeFraction * budgetMs);
