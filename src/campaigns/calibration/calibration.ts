@@ -328,7 +328,9 @@ export const rounded = (number: number): number => Number(number.toPrecision(2))
 /** The timeout that is assumed if the system's is unknown, in milliseconds. */
 export const defaultTimeout = 1000;
 
-/** Default timing values for a search that skips measuring the system. Searches with the workload `commands` use them. */
+/**
+ * Default timing values for a search that skips measuring the system. Searches with the workload `commands` use them.
+ */
 export const unmeasured: Calibration = {
   timeout: defaultTimeout,
   replacesLeader: false,

@@ -9,7 +9,7 @@ import { parseNetwork } from '../../run/plan/network.ts';
 import { type Test, durationLimits } from '../../run/plan/plan.ts';
 import { type Measurements, type Remark, maxLatency } from './calibration.ts';
 
-/** The probability that a minority stays down in the liveness phase. */
+/** The probability that a seed gets a liveness phase, in which a minority of the nodes stays down. */
 const minorityDown = 0.3;
 /** The number of timeouts that a recovery may take. It allows for a long series of split votes. */
 const maxTimeouts = 40;
@@ -54,8 +54,8 @@ export function drawLiveness(
   measured: Measurements,
 ): PlanRequest {
   if (base.liveness !== true) return drawn;
-  // Always follow a store's failovers and a node program's quorum churn with a liveness phase. That phase tests the
-  // majority with which they ended (see `judgesLastMajority`).
+  // A seed that forces failovers in a store, or quorum changes in a node program, always gets a liveness phase. The
+  // nodes that the last fault excluded then stay down, and the other nodes must serve (see `judgesLastMajority`).
   const hasLastMajority =
     drawn.pattern?.name === 'failovers' || (recoveryOf(system).followsChurn && drawn.pattern?.name === 'churn');
   const liveness =
