@@ -30,7 +30,9 @@ export interface Baseline extends Listing {
   readonly killedAt: number;
   /** Where and when each admin function, such as a compaction, ran. Times count from the start of the main phase. */
   readonly adminCalls: readonly { readonly nodes: readonly string[]; readonly from: number; readonly to: number }[];
-  /** Whether the workload detects lost data only by dumping the store before and after a restart, as `commands` does. */
+  /**
+   * Whether the workload detects lost data only by dumping the store before and after a restart, as `commands` does.
+   */
   readonly comparesDumps: boolean;
   readonly pace: Pace;
   readonly sizes: ValueSizes;
@@ -69,10 +71,14 @@ const withMargin = (time: number): Duration => nanoseconds(Math.ceil(1.2 * time)
  */
 const minAdminCalls = 3;
 
-/** Uses many keys with few writes each. A lost write is then rarely overwritten before the final reads can detect it. */
+/**
+ * Uses many keys with few writes each. A lost write is then rarely overwritten before the final reads can detect it.
+ */
 const workloadSettings = { keys: 10, 'operations-per-key': 6, read: 10, write: 90, cas: 0 };
 
-/** The workload `commands` sends only 3 rounds of commands here, because every test case of the sweep must repeat them. */
+/**
+ * The workload `commands` sends only 3 rounds of commands here, because every test case of the sweep must repeat them.
+ */
 const roundSettings = { rounds: 3, burst: 150 };
 
 /**
@@ -116,7 +122,9 @@ export async function runBaseline(setup: Setup, signal: AbortSignal): Promise<Ba
   return baseline;
 }
 
-/** Records the store's disk calls again. This time, the nodes start from data folders in which the store is installed. */
+/**
+ * Records the store's disk calls again. This time, the nodes start from data folders in which the store is installed.
+ */
 export const runPrepared = (setup: Setup, { sizes }: Baseline, signal: AbortSignal): Promise<Baseline> =>
   runAtPace({ ...setup, request: { ...setup.request, prepared: true } }, sizes, signal);
 
@@ -140,8 +148,8 @@ async function runAtPace(given: Setup, sizes: ValueSizes, signal: AbortSignal): 
 }
 
 /**
- * Returns a setup whose faults start only after the workload has sent its last command. This applies to workloads that end
- * by themselves, such as `commands`. If a node crashed during a command, the expected data would be unknown.
+ * Delays the sweep's faults until the workload has sent its last command, because the expected data would be unknown if
+ * a node crashed during a command. Returns the setup unchanged unless the workload ends by itself, as `commands` does.
  */
 async function waitingForRounds(setup: Setup, signal: AbortSignal): Promise<Setup> {
   const { workload, plan } = planTest(setup, setup.request.seed);
@@ -151,8 +159,8 @@ async function waitingForRounds(setup: Setup, signal: AbortSignal): Promise<Setu
   const { run } = await runListing(setup, { request, end: 0 }, signal);
   const main = mainPhase(marksOf(run.history));
   const length = main === null ? 0 : inSeconds(nanoseconds(main.to - main.from));
-  // `planTest` rejects a time limit that is too short for a random fault. It sees this request before the scheduled faults
-  // replace the random ones.
+  // `planTest` rejects a time limit that is too short for a random fault. It sees this request before the scheduled
+  // faults replace the random ones.
   const least = inSeconds(plan.nemesisInterval) + 1;
   return { ...setup, request: { ...loaded, timeLimit: Math.max(least, length) + (setup.request.timeLimit ?? 0) } };
 }

@@ -28,8 +28,8 @@ import { createLogReader } from '../../run/history/node-logs.ts';
 const maxCrashLines = 16;
 
 /**
- * Collects the facts for the bug report of a run with a disk fault. `all` holds the disk calls of every node. Returns null
- * if the fault never took effect.
+ * Collects the facts for the bug report of a run with a disk fault. `all` holds the disk calls of every node. Returns
+ * null if the fault never took effect.
  */
 export async function collectDiskFacts(
   test: Test,
@@ -125,9 +125,9 @@ function findTrigger(
   const served = since.find(({ type, completedAt }) => type === 'ok' && completedAt <= hit.at);
   const isAtSite = ({ site }: TimedCall): boolean => identifySite(site) === identifySite(hit.site);
   if (served === undefined && (restart !== undefined || since.length === 0)) return { kind: 'start', at: startedAt };
-  // The bug report names what triggered the failing disk call. Assume the latest admin function, such as a compaction: its
-  // work may continue after it returns. But assume a client operation if the node already made the same disk call while it
-  // served clients, before any admin function ran.
+  // The bug report names what triggered the failing disk call. Assume the latest admin function, such as a compaction:
+  // its work may continue after it returns. But assume a client operation if the node already made the same disk call
+  // while it served clients, before any admin function ran.
   const admin = faults.filter(({ kind, begunAt }) => kind === 'admin' && begunAt >= startedAt && begunAt <= hit.at);
   const first = admin[0];
   const last = admin.at(-1);

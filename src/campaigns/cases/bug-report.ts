@@ -1,4 +1,6 @@
-/** Writes the bug report for a saved run with a disk or network fault. The report is meant for the store's maintainers. */
+/**
+ * Writes the bug report for a saved run with a disk or network fault. The report is meant for the store's maintainers.
+ */
 import type { CallProblem } from '../../core/observed/disk-calls.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { Environment } from '../../environments/environment.ts';
@@ -16,9 +18,9 @@ import { collectDiskFacts, collectNetworkFacts } from './bug-facts.ts';
 import { listening } from './listing.ts';
 
 /**
- * Runs a test with `runIn`, and then writes its bug report. If the test injects a fault at a disk call, records all disk
- * calls for the report. `plan` is called before and after the run, because a store's workload may be unknown until the run
- * has loaded its client.
+ * Runs a test with `runIn`, and then writes its bug report. If the test injects a fault at a disk call, records all
+ * disk calls for the report. `plan` is called before and after the run, because a store's workload may be unknown until
+ * the run has loaded its client.
  */
 export async function withBugReport(
   setup: Setup,

@@ -20,8 +20,8 @@ export interface StagedCase extends SweepCase {
 }
 
 /**
- * Delays a test case by this much rank for each similar case ahead of it. Otherwise many writes to one log file, for
- * example, would all be tested in a row.
+ * The amount added to a case's rank for each similar case ahead of it. Higher ranks run later. Without this penalty,
+ * many writes to one log file, for example, would all be tested in a row.
  */
 const repetitionPenalty = 0.25;
 
@@ -39,8 +39,8 @@ export function assignStages(cases: readonly SweepCase[]): readonly StagedCase[]
   const stageOf = (one: SweepCase): Stage => {
     const { problem, scope, siteId, isOtherContext, crashState } = one;
     if (isLast(one)) return 3;
-    // `power-hung` blocks an fsync and then cuts the power. Test it early if only one node, such as the leader, makes this
-    // fsync call.
+    // `power-hung` blocks an fsync and then cuts the power. Test it early if only one node, such as the leader, makes
+    // this fsync call.
     if (problem.effect === 'power-hung') return one.isOfOneNode && !isOtherContext ? 1 : 2;
     if (
       problem.failsRetry === true ||

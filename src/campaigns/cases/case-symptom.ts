@@ -7,8 +7,8 @@ import type { CallEffect, CallSite } from '../../core/observed/disk-calls.ts';
 import type { FailureSymptom } from '../../report/failure-symptom.ts';
 
 /**
- * The number of innermost stack frames that name a call site. The outer frames change more often, and say less about the
- * call.
+ * The number of innermost stack frames that name a call site. The outer frames change more often, and say less about
+ * the call.
  */
 const siteDepth = 3;
 

@@ -1,8 +1,8 @@
 /**
  * Predicts which crashes leave the same files behind, so that a sweep can postpone the duplicates. The model counts the
  * changes that survive each crash, by the rules of the simulation's `unsynced-changes.ts`. It ignores open connections,
- * and writes to memory-mapped files, so a prediction may be wrong. A sweep therefore runs the predicted duplicates later,
- * but never skips them.
+ * and writes to memory-mapped files, so a prediction may be wrong. A sweep therefore runs the predicted duplicates
+ * later, but never skips them.
  */
 import type { CallEffect } from '../../core/observed/disk-calls.ts';
 import { groupBy } from '../../core/group-by.ts';

@@ -1,4 +1,6 @@
-/** Turns a store's recorded disk calls into test cases, each with one fault. Ranks the likeliest to find a bug first. */
+/**
+ * Turns a store's recorded disk calls into test cases, each with one fault. Ranks the likeliest to find a bug first.
+ */
 import { createHash } from 'node:crypto';
 import {
   type CallProblem,
@@ -35,8 +37,8 @@ export interface SweepCase {
   /** Cases with a lower rank are more likely to find a bug. */
   readonly rank: number;
   /**
-   * Whether another case injects the same fault at the same place in the code. The two differ in which disk call the node
-   * made just before.
+   * Whether another case injects the same fault at the same place in the code. The two differ in which disk call the
+   * node made just before.
    */
   readonly isOtherContext: boolean;
   /**
@@ -44,7 +46,10 @@ export interface SweepCase {
    * same key are duplicates, which can be postponed. Null for an error, a torn write and a hang.
    */
   readonly crashState: string | null;
-  /** Whether a faster copy of this case exists. The copy skips the store's installation by reusing installed data folders. */
+  /**
+   * Whether a faster copy of this case exists. The copy skips the store's installation by reusing installed data
+   * folders.
+   */
   readonly hasPreparedCopy?: boolean;
   /** The estimated wall-clock time. */
   readonly seconds: number;
@@ -54,9 +59,9 @@ type Effect = Pick<CallProblem, 'effect' | 'persists' | 'failsRetry'>;
 type Ranks = { readonly [Call in CallSite['call']]?: number };
 
 /**
- * The faults that a sweep injects. `ranks` gives a fault's priority for each kind of disk call. Lower ranks run first, and
- * the default is 3. The ranks favor the most common causes of known bugs: misordered renames and removals (Pillai et al.,
- * OSDI 2014), and errors that are ignored or retried (Rebello et al., ATC 2020).
+ * The faults that a sweep injects. `ranks` gives a fault's priority for each kind of disk call. Lower ranks run first,
+ * and the default is 3. The ranks favor the most common causes of known bugs: misordered renames and removals (Pillai
+ * et al., OSDI 2014), and errors that are ignored or retried (Rebello et al., ATC 2020).
  */
 const effects: readonly (Effect & { readonly ranks: Ranks })[] = [
   { effect: 'kill', ranks: { rename: 0, remove: 0, truncate: 0, create: 1, write: 1 } },
@@ -93,7 +98,10 @@ type Phase = keyof typeof penalties.phase;
  */
 const maxContexts = 4;
 
-/** A fault is armed up to this long before its disk call is expected, because shrinking may make the call happen earlier. */
+/**
+ * A fault is armed up to this long before its disk call is expected, because shrinking may make the call happen
+ * earlier.
+ */
 const maxLead = milliseconds(300);
 
 export const nameSite = (site: CallSite): string =>
@@ -123,8 +131,8 @@ export function planCases(baseline: Baseline, keepsUnsynced: boolean): readonly 
         // No store can be expected to complete its first start while an error persists.
         if (phase === 'start' && effect.persists === true) return [];
         const isRepeated = phase !== 'workload' && byPhase.has('workload');
-        // Cases with the same stack trace are usually near-duplicates, and are postponed. That is wrong if the trace has
-        // no function names: in an interpreter, unrelated code shares one trace.
+        // Cases with the same stack trace are usually near-duplicates, and are postponed. That is wrong if the trace
+        // has no function names: in an interpreter, unrelated code shares one trace.
         const isNamed = ofSite[0].site.functions.length > 0;
         // Group the calls by the disk call that preceded them (for a hang, by file). The fault hits the latest call of
         // each group, when the node has the most data to lose.
@@ -179,8 +187,8 @@ const minStallTime = 30;
 type Targets = readonly [latest: ListedCall, ...earlier: ListedCall[]];
 
 /**
- * Returns the alternatives for where to inject a fault: on all nodes, on one node, or on a majority. `latestFirst` holds
- * the disk calls from one place in the code. Each chosen node gets the fault at its latest call.
+ * Returns the alternatives for where to inject a fault: on all nodes, on one node, or on a majority. `latestFirst`
+ * holds the disk calls from one place in the code. Each chosen node gets the fault at its latest call.
  */
 function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly { scope: Scope; targets: Targets }[] {
   const [latest] = latestFirst;
@@ -197,17 +205,17 @@ function selectTargets(nodes: readonly NodeId[], latestFirst: Targets): readonly
 }
 
 /**
- * Plans one test case. The case repeats the recorded run up to the disk calls in `targets`, injects the fault there, and
- * restarts the affected nodes. `all` holds the candidate disk calls, from which `targets` were chosen.
+ * Plans one test case. The case repeats the recorded run up to the disk calls in `targets`, injects the fault there,
+ * and restarts the affected nodes. `all` holds the candidate disk calls, from which `targets` were chosen.
  *
  * Some damage shows only later, so the case may continue after the restart (see `--second-recovery`):
  *
- * - After a short write, the clients write again and all nodes restart. This reveals whether the store loses data that it
- *   appended after the partial record.
+ * - After a short write, the clients write again and all nodes restart. This reveals whether the store loses data that
+ *   it appended after the partial record.
  * - After a crash, the clients also write again and all nodes restart. The case then deletes keys, calls the admin
  *   functions and restarts the nodes once more. A leftover file may do harm only once a compaction has used it.
- * - With the workload `commands`, the nodes always restart a second time, because that workload compares the data before
- *   and after a restart.
+ * - With the workload `commands`, the nodes always restart a second time, because that workload compares the data
+ *   before and after a restart.
  */
 function planCase(
   { request, pace, killedAt, comparesDumps }: Baseline,
@@ -241,7 +249,8 @@ function planCase(
   // - The fault starts early. A run is inconclusive unless some operations succeed while no fault is active.
   // - An fsync hung. A replica may acknowledge a few more writes before it gets stuck, so a short run would miss the
   //   stall.
-  // - The fault hits during the recovery from an earlier kill. A slow store needs `extra` time to recover a second time.
+  // - The fault hits during the recovery from an earlier kill. A slow store needs `extra` time to recover a second
+  //   time.
   const extra = latest.at > killedAt ? outlast(pace, 3) : 0;
   const end = extra + (from < pause || isHang ? until + pace.recovery + pause : until);
   const secondRecovery: PlanRequest['secondRecovery'] = isCrashEffect(effect.effect)
@@ -249,8 +258,8 @@ function planCase(
     : effect.effect === 'short' || comparesDumps
       ? 'restart'
       : undefined;
-  // After a hung fsync, the node loses data that it has already replicated. Its replicas may then be unable to follow it,
-  // so check for a stall.
+  // After a hung fsync, the node loses data that it has already replicated. Its replicas may then be unable to follow
+  // it, so check for a stall.
   const stallTime = isHang ? Math.max(minStallTime, Math.ceil(10 * inSeconds(pace.recovery))) : undefined;
   const own = { ...withFaults(request, faults, end), secondRecovery, stallTime };
   return { siteId: nameSite(first.site), problem, request: own };

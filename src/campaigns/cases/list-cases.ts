@@ -12,8 +12,8 @@ import { type SweepCase, planCases } from './disk-cases.ts';
 import { canPlan, canPrepare, tryBaseline } from './listing.ts';
 
 /**
- * Returns the test cases of a disk sweep: first for a one-node cluster, if any, and then for the full cluster. `whole` is
- * a passing run of the full cluster, with its recorded disk calls.
+ * Returns the test cases of a disk sweep: first for a one-node cluster, if any, and then for the full cluster. `whole`
+ * is a passing run of the full cluster, with its recorded disk calls.
  */
 export async function listCases(
   setup: Setup,
@@ -33,7 +33,9 @@ export async function listCases(
   ];
 }
 
-/** Returns the test cases for one cluster size. `empty` is a recorded run whose nodes started with empty data folders. */
+/**
+ * Returns the test cases for one cluster size. `empty` is a recorded run whose nodes started with empty data folders.
+ */
 export async function listCasesOf(setup: Setup, empty: Baseline, signal: AbortSignal): Promise<readonly SweepCase[]> {
   const keepsUnsynced = survivalOf(planTest(setup, setup.request.seed)) === 'power';
   const cases = planCases(empty, keepsUnsynced);
@@ -43,8 +45,8 @@ export async function listCasesOf(setup: Setup, empty: Baseline, signal: AbortSi
   if (prepared === null) return cases;
   const fast = planCases(prepared, keepsUnsynced).filter(({ problem }) => problem.atStart !== true);
   const covered = new Set(fast.map(identifyFault));
-  // The `fast` cases skip the store's installation. Keep the slow cases too, because a freshly installed node may handle a
-  // fault differently. `hasPreparedCopy` postpones a slow case that has a fast equivalent.
+  // The `fast` cases skip the store's installation. Keep the slow cases too, because a freshly installed node may
+  // handle a fault differently. `hasPreparedCopy` postpones a slow case that has a fast equivalent.
   return [...fast, ...cases.map((one) => ({ ...one, hasPreparedCopy: covered.has(identifyFault(one)) }))];
 }
 

@@ -1,4 +1,4 @@
-/** Runs a simulation that is not saved, and lists its disk calls and the messages between its services. */
+/** Runs a simulation without saving it, and records its disk calls and the messages between its services. */
 import type { DiskCall } from '../../core/observed/disk-calls.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -98,9 +98,9 @@ export async function runListing(
 }
 
 /**
- * Whether a sweep should install the store once, and copy the data folders for each test case. That pays off if the first
- * start makes most of the disk calls. Measured times would differ between machines, and all shards of a sweep must decide
- * alike, so this counts calls.
+ * Whether a sweep should install the store once, and copy the data folders for each test case. That pays off if the
+ * first start makes most of the disk calls. Measured times would differ between machines, and all shards of a sweep
+ * must decide alike, so this counts calls.
  */
 export const canPrepare = (setup: Setup, { calls }: Listing): boolean =>
   2 * calls.filter(({ at }) => at <= 0).length > calls.length &&
