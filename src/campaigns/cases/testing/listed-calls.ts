@@ -11,7 +11,9 @@ export function call(node: string, ms: number, kind: CallSite['call'], file = 'l
   return { node: node as NodeId, at: milliseconds(ms), site, path: file, target: '', size: 0, start: 0, end: 5000 };
 }
 
-/** Plans a sweep's cases for these disk calls, sorted by rank. The calls come from a run that kills all nodes at 2 s. */
+/**
+ * Plans a sweep's cases for these disk calls, sorted by rank. The calls come from a run that kills all nodes at 2 s.
+ */
 export function plan(
   nodeCount: number,
   calls: readonly ListedCall[],
