@@ -48,7 +48,7 @@ export async function checkNeverWorked(
     signal: AbortSignal.any([signal, served.signal]),
     onProgress: ({ counts }) => (counts.ok > 0 ? served.abort() : undefined),
   });
-  // The seeds find a crash too, and shrink it.
+  // If the program crashed, let the search go ahead. Its seeds will hit the same crash, and the search then shrinks it.
   if (signal.aborted || report.counts.ok > 0 || report.findings.some(({ kind }) => kind !== 'liveness')) return null;
   const saved = await runTest(setup, test, signal);
   await setup.observer.writeReports(saved, 'never-worked');

@@ -1,4 +1,7 @@
-/** A node program runs under the supervisor. Its messages can be read, and its timeout is one of its options. */
+/**
+ * The campaign settings for a Maelstrom node program. It runs as a separate process under the simulation's supervisor.
+ * harness can parse its messages, and takes its timeout from the option `timeout`.
+ */
 import { UnsupportedError } from '../../core/errors.ts';
 import { includesAll } from '../../core/options/nemesis-list.ts';
 import { milliseconds, seconds } from '../../core/time.ts';

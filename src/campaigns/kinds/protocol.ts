@@ -1,4 +1,7 @@
-/** A protocol is deterministic by construction, its options state its timeouts, and a seed takes milliseconds. */
+/**
+ * The campaign settings for a protocol that runs inside harness, such as the built-in Raft. It is deterministic by
+ * construction, its options state its timeouts, and a seed takes milliseconds.
+ */
 import { seconds } from '../../core/time.ts';
 import type { Kind } from './kind.ts';
 

@@ -1,4 +1,7 @@
-/** A store runs under the supervisor. Its messages are opaque, and it may take long to start and to fail over. */
+/**
+ * The campaign settings for a store, such as etcd. It runs as separate processes under the simulation's supervisor.
+ * harness cannot parse its messages, and it may take long to start and to fail over.
+ */
 import { StartupError, UnsupportedError } from '../../core/errors.ts';
 import { inMilliseconds, inSeconds, milliseconds, seconds } from '../../core/time.ts';
 import type { Test } from '../../run/plan/plan.ts';
