@@ -1,7 +1,9 @@
 /**
- * Reads the folder of failures. An entry is the file NAME.json, which may name a script beside it. A script that no
- * entry names is an entry of its own, and counts as fixed. The earlier scripts of a reopened entry, such as
- * NAME.script.json, are skipped until that entry is fixed again.
+ * Reads the folder of known failures that `--failures` names. Each known failure, or entry, is a file NAME.json. It may
+ * name a script in the same folder that reproduces the failure.
+ *
+ * A script that no entry names counts as an entry for a fixed bug. If a fixed bug comes back and its entry is reopened,
+ * the entry's earlier scripts, such as NAME.script.json, are skipped until it is marked as fixed again.
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
@@ -22,16 +24,19 @@ import type { Tested } from '../known-verdict.ts';
 export interface EntryFile {
   readonly note: string;
   readonly state: 'open' | 'fixed';
-  /** Whether a command exits with 0 despite failures that are like this entry. */
+  /** Whether a command still exits with 0 if its failures match this entry. */
   readonly tolerate: boolean;
   readonly tested: readonly Tested[];
   /** The symptoms of the runs before they were shrunk. */
   readonly symptoms: readonly FailureSymptom[];
-  /** `file` is relative to the entry. The script has symptoms of its own, because shrinking can change them. */
+  /**
+   * The script that reproduces the failure. `file` is relative to the entry's folder. The script has its own list of
+   * symptoms, because shrinking can change how a failure shows.
+   */
   readonly script?: { readonly file: string; readonly symptoms: readonly FailureSymptom[] } | undefined;
   /**
-   * Set if this known failure may use the symptom names of harness 1.0. The comparison with a new failure then also tries
-   * that failure's old name (`FailureSymptom.alias`).
+   * Set if this known failure may use the symptom names of harness 1.0. The comparison with a new failure then also
+   * tries that failure's old name (`FailureSymptom.alias`).
    */
   readonly matchesAliases?: true | undefined;
 }

@@ -1,4 +1,4 @@
-/** Prepares the comparison of a command's failures with the open entries of the folder of failures. */
+/** Matches a command's failures against the known failures that are not fixed yet, which are called open entries. */
 import { printable } from 'knossos-ts';
 import { traitsOf } from '../../core/environment-traits.ts';
 import { messageOf } from '../../core/errors.ts';
@@ -26,8 +26,9 @@ import { type EntryStatus, judgeEntry, replayInThread } from './replay-entry.ts'
 import { appliesTo, listSettings, nameOf, toTested } from './tested.ts';
 
 /**
- * Removes the options that a search of a store draws, unless the user has set them. An entry has such options if it was kept
- * from the `test` command of a seed.
+ * Removes from a known failure's options those that `explore` picks at random for each seed of a store, so that the
+ * known failure applies to the whole search. Options that the user has set stay. A known failure lists such random
+ * options if it was saved from the `test` command that repeats one seed.
  */
 function withoutDrawnOptions(tested: Tested, { system }: Test, { request, catalogue }: Setup): Tested {
   const workload = catalogue.workloads[tested.workload];
@@ -48,12 +49,15 @@ const onlyCrashesAndStalls = <Own extends Entry>(entry: Own): Own => ({
   ),
 });
 
-/** An open entry. `refusal` says why it cannot tolerate failures. */
+/** An unfixed known failure. `refusal` says why it may not tolerate failures, such as "its script no longer fails". */
 export interface CheckedEntry extends Entry {
   readonly refusal: string | undefined;
 }
 
-/** Returns the entry that has all of the symptoms. If several have, an entry that does not tolerate them wins. */
+/**
+ * Returns the known failure that has all of these symptoms. If several match, one without `tolerate` takes precedence,
+ * so that the command fails.
+ */
 export function findLike(symptoms: readonly FailureSymptom[], entries: readonly CheckedEntry[]): Likeness | undefined {
   const matches = entries.filter((entry) =>
     areAllAmong(
@@ -96,7 +100,10 @@ function compare(
   return { unlike: printable(`${lacks} If it is a known bug, keep the run with --name ${name}.`) };
 }
 
-/** Only an entry whose script still fails in the same way may tolerate a failure. */
+/**
+ * Returns why a known failure may not be tolerated, given the result of replaying its script. Returns undefined only if
+ * the script still fails in the recorded way.
+ */
 export const explainRefusal = (status: EntryStatus): string | undefined =>
   status === 'still fails'
     ? undefined
@@ -115,8 +122,11 @@ export class OpenEntries {
   }
 
   /**
-   * Adds the comparison to a setup. First replays the script of each entry that applies and tolerates failures. In a
-   * `search`, the seeds of a store draw their options, and their workload unless the user has chosen it.
+   * Returns the setup with a `comparison`, which matches new failures against the known ones. Before a known failure is
+   * tolerated, its script is replayed to confirm that the bug is still there.
+   *
+   * Pass `search` for `explore`. For a store, each of its seeds picks random options, and also a random workload unless
+   * the user has chosen one. The comparison allows for that.
    */
   async addTo<Own extends Setup>(setup: Own, signal: AbortSignal, command?: 'search'): Promise<Own> {
     const test = planTest(setup, setup.request.seed);
@@ -179,10 +189,11 @@ async function confirm(
     return undefined;
   }
   using _ = waitingFor(`the replay of ${entry.name}`, 'run');
-  // Replay with the command's definition, unless it is for another system or for Kubernetes, which is not simulated.
+  // Replay the script against the system as the current command defines it. Use the script's saved definition instead
+  // if the command tests another system, or tests Kubernetes pods, which cannot be simulated.
   const isSame = saved.system === plan.system && plan.source?.kubernetes === undefined;
-  // `disposable` allows the workload to destroy the store's data. Take it from the current command, never from the saved
-  // script, because only the current user knows whether that data matters.
+  // `disposable` allows the workload to destroy the store's data. Take it from the current command, never from the
+  // saved script, because only the current user knows whether that data matters.
   const disposable = plan.workloadOptions['disposable'] === true;
   const workloadOptions = { ...saved.workloadOptions, ...('disposable' in saved.workloadOptions && { disposable }) };
   const replayed = isSame ? { ...saved, source: plan.source, bug: plan.bug, workloadOptions } : saved;

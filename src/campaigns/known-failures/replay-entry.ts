@@ -1,4 +1,4 @@
-/** Replays the script of an entry, and says what the result means for that entry. */
+/** Replays the script of a known failure, and classifies the result, for example as a regression of a fixed bug. */
 import { Interruption } from '../../core/errors.ts';
 import { configuredPull } from '../../environments/unpacked-images/image-provider.ts';
 import { areAllAmong } from '../../report/failure-symptom.ts';
@@ -37,7 +37,7 @@ export function judgeEntry(entry: Entry, { kind, symptoms = [] }: Pick<RunSummar
   if (kind === 'valid') return entry.state === 'fixed' ? 'passes' : 'no longer fails';
   if (!isFailing({ kind })) return 'inconclusive';
   const expected = [...entry.symptoms, ...(entry.script?.symptoms ?? [])];
-  // A plain script records no symptoms, so any failure of it is a regression.
+  // A script without an entry file has no recorded symptoms, so any failure of that script is a regression.
   if (expected.length > 0 && !areAllAmong(symptoms, expected)) return 'fails differently';
   return entry.state === 'fixed' ? 'regression' : 'still fails';
 }
