@@ -33,7 +33,10 @@ export type MatrixEvent =
     };
 
 export interface Resumption {
-  /** Returns what the record needs to resume this matrix, given the defaults that were chosen. */
+  /**
+   * Returns the settings to save so that `--resume` can continue this matrix. `chosen` holds the environment and the
+   * seed in use, which may be defaults that the user did not give.
+   */
   readonly describe: (chosen: { readonly env: string; readonly seed: number }) => MatrixPlan['asked'];
   /** The record of the matrix to resume, or null. */
   readonly earlier: MatrixRecord | null;

@@ -7,7 +7,7 @@ import { pluralize } from '../../core/format.ts';
 import type { CommandRecord, Gap, MatrixProgress, RunSummary, Shard } from '../../report/run-summary.ts';
 
 export interface MatrixPlan {
-  /** What the caller needs to resume the matrix. It is only stored. */
+  /** The flags that `--resume` needs to continue the matrix. `Progress` saves them without interpreting them. */
   readonly asked: MatrixProgress['asked'];
   readonly failsOnSkip?: boolean | undefined;
   /** The titles of all cells. */

@@ -38,7 +38,7 @@ interface CellRun {
   readonly shrink: boolean;
 }
 
-/** An error affects only the row of this cell. */
+/** Runs the seeds of one cell. An error becomes this cell's result, so that the other cells still run. */
 export async function runCell(
   { setup, planned, seeds, pool, shrink, entries }: CellRun,
   signal: AbortSignal,
