@@ -158,7 +158,10 @@ const minAvailable = 0.99;
 /** Below this fraction of served operations, a system counts as stopped. */
 const minWorking = 0.5;
 
-/** Formats the section on the CAP theorem. Its lists are derived from the measurements, so it makes no unmeasured claims. */
+/**
+ * Formats the section on the CAP theorem. Its lists are derived from the measurements, so it makes no unmeasured
+ * claims.
+ */
 export function formatCapSection(all: readonly Measurement[]): readonly string[] {
   const consistent = all.filter(isConsistent);
   const available = all.filter(isAvailable);

@@ -75,7 +75,9 @@ export interface Verdicts {
   readonly undecided: readonly string[];
 }
 
-/** Lists the claims of every option set. Stores are omitted, because they must be installed and are slow to simulate. */
+/**
+ * Lists the claims of every option set. Stores are omitted, because they must be installed and are slow to simulate.
+ */
 export const listOptionSets = ({ systems }: Catalogue): readonly Pick<Measurement, 'system' | 'set'>[] =>
   Object.values(systems).flatMap((system) =>
     system.kind === 'protocol'

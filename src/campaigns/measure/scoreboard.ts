@@ -23,7 +23,7 @@ export interface BugTarget {
   readonly blind: readonly RunSeed[];
   /** Runs the system without the bug. Each seed draws the same options as it does with the bug. */
   readonly correct: readonly RunSeed[];
-  /** Targets with the same key have identical control runs, which therefore run only once. */
+  /** Bugs with the same key have identical control runs (runs without the bug), so they share one set of them. */
   readonly controlKey?: string;
   /** Returns the command that repeats a seed. */
   readonly repeat: Readonly<Record<'buggy' | 'correct', (seed: number) => string>>;
@@ -83,7 +83,7 @@ export interface ScoreboardPlan {
   readonly signal: AbortSignal;
 }
 
-/** The distance between the first seeds of two campaigns. No campaign runs this many seeds. */
+/** The distance between the first seeds of two campaigns. No campaign runs this many seeds, so none overlap. */
 export const seedsPerCampaign = 1_000_000;
 
 /** Resolves to all entries. The entries of the selected bugs are complete unless the signal aborted. */
