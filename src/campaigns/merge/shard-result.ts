@@ -26,8 +26,8 @@ export interface ShardResult {
   readonly keepGoing: boolean;
   readonly checksDeterminism: boolean;
   /**
-   * Set by `--fail-on unreached`: each assertion in the system must be reached in at least one run. Only `merge` can check
-   * that, because it needs the runs of all shards.
+   * Set by `--fail-on unreached`: each assertion in the system must be reached in at least one run. Only `merge` can
+   * check that, because it needs the runs of all shards.
    */
   readonly needsReach?: true;
   readonly seconds: number;
@@ -71,7 +71,10 @@ export function readShardResult(store: string, record: string): ShardResult | nu
   }
 }
 
-/** Returns how many seeds the shard has yet to run. A shard that stopped at a failure, or at the end of its time, has none left. */
+/**
+ * Returns how many seeds the shard has yet to run. A shard that stopped at a failure, or at the end of its time, has
+ * none left.
+ */
 export function countRemainingSeeds(part: ShardResult, shard: Shard): number {
   const { totals, wanted, keepGoing, isOutOfTime, neverWorked } = part;
   return isOutOfTime === true || neverWorked !== undefined || (!keepGoing && totals.failures.length > 0)

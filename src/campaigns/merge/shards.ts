@@ -78,7 +78,9 @@ const describeMixedBuilds = ({ shards }: ShardGroup): readonly string[] =>
     ? ['Warning: the shards have tested different builds of the system. Their programs, images or definitions differ.']
     : [];
 
-/** Returns one message for the missing shards, if any, and one for each unfinished shard. Also warns of mixed builds. */
+/**
+ * Returns one message for the missing shards, if any, and one for each unfinished shard. Also warns of mixed builds.
+ */
 export const describeGaps = (group: ShardGroup): readonly string[] => [
   ...describeMixedBuilds(group),
   ...(group.missing.length === 0 ? [] : [describeMissing(group)]),
