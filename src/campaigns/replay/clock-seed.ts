@@ -1,6 +1,7 @@
 /**
- * Detects a node program that seeds its randomness from the clock. Each read advances a virtual clock by a microsecond,
- * so a print with a timestamp changes such a seed, and with it the whole run.
+ * Detects a node program that seeds its random numbers from the clock. In the simulation, each read of the clock
+ * advances it by a microsecond. Adding a log line with a timestamp therefore changes such a program's random seed, and
+ * with it the whole run.
  */
 import { type Duration, nanoseconds } from '../../core/time.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
@@ -9,11 +10,17 @@ import type { FinishedRun } from '../../run/finish.ts';
 import { run } from '../../run/run.ts';
 import { savingSettings } from '../run-test.ts';
 
-/** Leaves out the contents of messages, which may include timestamps that have no effect. */
+/**
+ * Returns a run's step count and the times of its history events, for comparing two runs. It omits the contents of
+ * messages, because those may include timestamps that have no effect.
+ */
 const timingOf = ({ report, history }: FinishedRun): string =>
   `${report.trace?.events} ${history.map(({ time }) => time).join(' ')}`;
 
-/** Whether the run `finished` of `test` repeats, but not if the wall clocks are one read ahead. */
+/**
+ * Whether one extra read of the clock would change the run. `finished` is a run of `test`. It must repeat exactly with
+ * unchanged clocks, and differ when the wall clocks are one microsecond ahead.
+ */
 export async function dependsOnClockReads(test: Test, finished: FinishedRun, signal: AbortSignal): Promise<boolean> {
   const repeats = async (wallShift: Duration): Promise<boolean> => {
     const environment = simulation({ wallShift, cutOff: signal });

@@ -34,7 +34,7 @@ export interface SavedCore extends Pick<StoppedNode, 'node' | 'at' | 'line' | 'p
   readonly notes: readonly string[];
 }
 
-/** Throws a UsageError for the mistakes that are known before the replay. */
+/** Validates `--step`, `--at`, `--node`, `--break` and `--last` before the replay starts. Throws a UsageError. */
 export function checkDebugOptions(saved: SavedRun, { step, at, node, last, break: line }: DebugOptions): void {
   const { plan, path } = saved;
   if (!traitsOf(plan.environment).isDeterministic)
@@ -59,7 +59,11 @@ export function checkDebugOptions(saved: SavedRun, { step, at, node, last, break
     throw new UsageError('gdb writes the core file, but it is not on your PATH. Install it: sudo apt install gdb');
 }
 
-/** `finished` is the replay of `test`. The steps are those of its story, and its folder receives the files. */
+/**
+ * Runs `test` again, stops a node at the point that `options` selects, and writes that node's core file. The second
+ * argument is a finished replay of `test`. `--step` refers to the numbered story in its report, and the core file goes
+ * into its folder.
+ */
 export async function saveCore(
   test: Test,
   { report, folder }: FinishedRun,
@@ -113,7 +117,10 @@ function findStep({ messageTrace }: RunReport, step: number | 'key'): StorySente
   throw new UsageError(`The story has no ${missing}. Choose among its ${pluralize(story.length, 'step')}:${steps}`);
 }
 
-/** Returns the test with a build of the lab that keeps all variables. Returns undefined for other systems. */
+/**
+ * For a Go lab exercise, rebuilds the solution without optimizations, so that a debugger can show all variables.
+ * Returns the test with that build, or undefined for any other system.
+ */
 async function buildUnoptimized(test: Test): Promise<Test | undefined> {
   const { plan, system } = test;
   if (plan.source?.flag !== 'lab' || system.kind !== 'program') return undefined;

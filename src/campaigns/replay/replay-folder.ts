@@ -1,4 +1,4 @@
-/** `replay FOLDER`: replays the script of every entry in a folder of failures, in parallel. */
+/** `replay FOLDER`: replays the script of every known failure in the folder, in parallel. */
 import pLimit from 'p-limit';
 import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
@@ -28,7 +28,7 @@ import { errorRow } from '../seeds/campaign-row.ts';
 import type { ScriptReplay } from '../trials/replay-script.ts';
 import { repeatRealScript } from './replay-real.ts';
 
-/** An entry with a script. `saved` is an error message if the script or its system could not be loaded. */
+/** A known failure and its loaded script. `saved` is an error message if the script or its system failed to load. */
 export interface OpenedEntry {
   readonly entry: Entry;
   readonly saved: SavedRun | string;
@@ -38,7 +38,7 @@ export interface ReplayedEntry extends Pick<ScriptReplay, 'account'> {
   readonly entry: Entry;
   readonly status: EntryStatus;
   readonly row: RunSummary;
-  /** The saved run. A replay is saved only if it fails the command or is inconclusive. */
+  /** The saved run. A replay is saved only if it is inconclusive or makes the command exit with 1. */
   readonly run: FinishedRun | null;
 }
 
@@ -52,7 +52,10 @@ const order: readonly EntryStatus[] = [
   'passes',
 ];
 
-/** Replays the `opened` entries. The `scriptless` entries are not replayed, but failures are compared with them. */
+/**
+ * Replays the scripts of the known failures in `opened`. Those in `scriptless` have no script to replay, but a script
+ * that fails in a new way may match one of them.
+ */
 export async function replayFolder(
   opened: readonly OpenedEntry[],
   scriptless: readonly Entry[],
@@ -132,7 +135,7 @@ async function save(
   return finished;
 }
 
-/** Builds the row of a replay. `like` is set if the script now fails like another entry. */
+/** Builds the summary row of a replay. `like` is set if the script's failure matches a different known failure. */
 function toRow(entry: Entry, status: EntryStatus, found: RunSummary, like: Likeness | undefined): RunSummary {
   const row = {
     ...found,

@@ -40,7 +40,10 @@ export type RealReplayEvent =
       readonly type: 'planned';
       readonly schedule: RecordedSchedule;
       readonly failure: Failure | null;
-      /** True if the replay runs the original seed again. False if it injects the recorded faults at their recorded times. */
+      /**
+       * True if the replay runs the original seed again. False if it injects the recorded faults at their recorded
+       * times.
+       */
       readonly repeatsSeed: boolean;
     }
   /** `number` counts from 1. */

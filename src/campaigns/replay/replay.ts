@@ -28,7 +28,10 @@ export type ReplayEvent =
       readonly test: Test;
       readonly report: RunReport;
       readonly retries: Retries | null;
-      /** Whether the steps have changed, and a single read of the clock is enough to change them. */
+      /**
+       * Whether the replay differs from the recorded run, and the program seems to seed its random numbers from the
+       * clock (see clock-seed.ts).
+       */
       readonly isSeededByClock: boolean;
     }
   | { readonly type: 'recorded'; readonly file: string }
@@ -37,8 +40,8 @@ export type ReplayEvent =
 export type ReplayResult = { readonly kind: 'run'; readonly run: FinishedRun } | RealReplay;
 
 /**
- * Whether `replay` reports one run's verdict, as it does for a simulated run or for a script without `--repeat`. Otherwise
- * it reports how many of its attempts reproduced the failure.
+ * Whether `replay` reports one run's verdict, as it does for a simulated run or for a script without `--repeat`.
+ * Otherwise it reports how many of its attempts reproduced the failure.
  */
 export const hasOneResult = (plan: RunPlan, repeat: number): boolean =>
   traitsOf(plan.environment).isDeterministic || (scriptIn(plan) !== undefined && repeat === 1);
@@ -90,7 +93,11 @@ export function planReplay(saved: SavedRun, bug: string | undefined): RunPlan {
   return plan.shrunk === undefined ? plan : { ...plan, shrunk: { ...plan.shrunk, from: findOriginal(saved) } };
 }
 
-/** Returns the trace that the replay of a seed must repeat in order to pass. A clean pass has nothing to reproduce. */
+/**
+ * Returns the trace hash that the replay of a seed must reproduce in order to pass. After a code change, the seed may
+ * take other steps, and a pass would then not show a fix. Returns undefined if the saved run passed cleanly, because
+ * there is then nothing to reproduce.
+ */
 function findExpectedTrace(plan: RunPlan, { outcome, excuses, coverage, trace }: RunReport): string | undefined {
   if (outcome.exitCode === 1) return trace?.hash;
   const isUndecided = outcome.exitCode === 2 && coverage.some(({ name, met }) => name === 'whole run' && met);
@@ -104,7 +111,10 @@ interface Simulated {
   readonly record: string | undefined;
 }
 
-/** If a script that has failed now passes, also looks for its failure in other ways. */
+/**
+ * Replays a simulated run. If its script has failed before but does not fail this time, also tries variations of the
+ * script, because the bug may remain with a different timing (see trials/retries.ts).
+ */
 async function replaySimulation(
   { saved, hasFailed, record }: Simulated,
   observer: Observer<ReplayEvent>,
