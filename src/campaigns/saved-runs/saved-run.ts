@@ -137,7 +137,10 @@ export const readPlan = (path: string): StoredPlan =>
 const isScriptFile = (path: string): boolean =>
   existsSync(path) ? !statSync(path).isDirectory() : path.endsWith('.json');
 
-/** Builds the test for replaying a saved simulation or script. Throws a UsageError if the script does not fit the system. */
+/**
+ * Builds the test for replaying a saved simulation or script. Throws a UsageError if the script does not fit the
+ * system.
+ */
 export function resolveSaved({ plan, catalogue, path }: SavedRun): Test {
   if (plan.pattern.kind !== 'script')
     return resolveToRun(plan, { ...simulation(), reason: plan.environmentReason }, catalogue);
