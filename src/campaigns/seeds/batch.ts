@@ -1,7 +1,12 @@
 /**
- * Judges many seeds together. Coverage is required of the whole batch, not of each seed. Each nemesis must have a
- * confirmed fault in some seed, each other coverage goal must be met by some seed, and at least 80% of the seeds must
- * be conclusive. Each check of a store's declaration must be complete in at least half of the seeds that started it.
+ * Decides one verdict for a batch of seeds. A single seed may test too little, so these requirements apply to the batch
+ * as a whole:
+ *
+ * - Each nemesis has a confirmed fault in some seed.
+ * - Each other coverage goal, such as a successful read, is met by some seed.
+ * - At least 80% of the seeds are conclusive.
+ * - If the store declares a guarantee such as `converges`, at least half of the seeds that start its check finish it.
+ *
  * A violation takes precedence over an unknown outcome.
  */
 import { formatCount, formatPercentFloor, pluralize, withPeriod } from '../../core/format.ts';
@@ -27,10 +32,12 @@ export interface BatchReport {
   readonly proven: { readonly [nemesis: string]: number };
   /** The number of simulated steps, summed over all seeds. */
   readonly events: number;
-  /** The assertions of a store or a node program, with the number of seeds that reached each. Missing if it has none. */
+  /**
+   * The assertions of a store or a node program, with the number of seeds that reached each. Missing if it has none.
+   */
   readonly properties?: SeedTotals['properties'];
   readonly outcome: RunOutcome;
-  /** The first seed with a violation or a finding that is like no known failure. The batch stops there. */
+  /** The first seed with a violation or a finding that matches no known failure. The batch stops there. */
   readonly failing: SeedResult | null;
 }
 
@@ -162,7 +169,7 @@ function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
 const countSeeds = ({ seeds, first }: { readonly seeds: number; readonly first: number }, predicate: string): string =>
   seeds === 1 ? `Seed ${first} ${predicate}` : `${pluralize(seeds, 'seed')} ${predicate}, such as seed ${first}`;
 
-/** The most reasons for inconclusive seeds that a pass lists. */
+/** The maximum number of reasons for inconclusive seeds that the report of a passing batch lists. */
 const maxDoubts = 5;
 
 /** Lists the reasons why the seeds of a passing batch were inconclusive, the most frequent first. */
@@ -199,7 +206,10 @@ export const describeDropped = ({ dropped = [] }: SeedTotals): readonly string[]
     ? []
     : [`${pluralize(dropped.length, 'seed was', 'seeds were')} dropped, because the time was up.`];
 
-/** Lists what the seeds have excused, and how many of them completed each check. */
+/**
+ * Returns notes that qualify a batch's verdict: suspicious events that did not count as failures, how many seeds
+ * completed each check, and how many were dropped because the time was up.
+ */
 function describeLimits(totals: SeedTotals): readonly string[] {
   const excuses = (totals.excuses ?? []).map(
     ({ excuse, ...seeds }) =>

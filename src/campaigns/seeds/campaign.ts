@@ -39,8 +39,8 @@ export interface Campaign<Report extends BatchReport> extends Pick<RunnerOptions
    */
   readonly onSaved?: (result: CampaignResult<Report>) => void;
   /**
-   * Receives the verdict before simulated runs are saved, so that an error in saving cannot hide it. Without this
-   * callback, the first failing seed is emitted at that time.
+   * Receives the verdict before simulated runs are saved, so that an error in saving cannot hide the verdict. If this
+   * callback is missing, the campaign emits `failure-found` for the first failing seed at that point.
    */
   readonly onVerdict?: (report: Report, seconds: number) => void;
 }
@@ -101,8 +101,8 @@ export async function runCampaign<Report extends BatchReport>(
 }
 
 /**
- * Whether a saved failure is certain enough to report. A run can exceed its CPU time or memory limit by chance, so such a
- * failure counts only if the rerun fails too.
+ * Whether a saved failure is certain enough to report. A run can exceed its CPU time or memory limit by chance, so such
+ * a failure counts only if the rerun fails too.
  */
 const isConfirmed = ({ result, run }: SavedSeed): boolean =>
   run === null ? !isRunaway(result) : run.report.outcome.exitCode === 1;
@@ -164,7 +164,10 @@ async function runSimulated(
   return { totals, save };
 }
 
-/** Adds one seed for each known failure. The first seed of the result explains the verdict. */
+/**
+ * Returns the seeds to save: those in `selected`, plus one example of each known failure that occurred. New failures
+ * come first, so that the first seed in the list explains the verdict.
+ */
 function withExamples(selected: readonly SeedResult[], totals: SeedTotals): readonly SeedResult[] {
   const all = [...selected.filter(isNewFailure), ...listExamples(totals), ...selected];
   return [...new Map(all.map((result) => [result.seed, result])).values()];

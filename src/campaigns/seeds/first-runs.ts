@@ -1,6 +1,6 @@
 /**
- * Saves the first run of a store's seed, so that a failure need not run again for its report. A worker thread records each
- * seed in a temporary folder, and deletes it unless the seed fails. The campaign keeps only a few failures.
+ * Saves the first run of a store's seed, so that a failure need not run again for its report. A worker thread records
+ * each seed in a temporary folder, and deletes it unless the seed fails. The campaign keeps only a few failures.
  */
 import { existsSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ type Saving = Omit<RunSettings, 'test' | 'environment' | 'signal'>;
 export interface RecordingOptions {
   readonly path: string;
   readonly saving: Saving;
-  /** The groups of failures (see `identifyGroup`) of which a run is already kept. */
+  /** The keys (see `identifyGroup`) of the failures that already have a recording, and so need no second one. */
   readonly kept: ReadonlySet<string>;
 }
 
@@ -43,7 +43,10 @@ const mustRunAgain = (result: SeedResult): boolean => isRunaway(result) || resul
 const isWorthKeeping = (result: SeedResult, kept: ReadonlySet<string>): boolean =>
   isFailing(result) && !mustRunAgain(result) && kept.size < maxKeptRuns && !kept.has(identifyGroup(result));
 
-/** Runs a seed in a worker thread. `unsaved` has the settings with which it would otherwise run. */
+/**
+ * Runs a seed in a worker thread, and records it in `order.path`. `unsaved` holds the settings for running the same
+ * seed without a recording.
+ */
 export async function recordFirstRun(order: RecordingOptions, unsaved: RunSettings): Promise<FinishedRun> {
   const finished = await runInFolder(order, unsaved).catch(() => null);
   if (finished?.folder == null || finished.saveError !== null) removeFolder(order.path);
@@ -77,15 +80,18 @@ export class FirstRuns extends ScratchRuns {
     kept: this.#kept,
   });
 
-  /** Must be called with each result, in the order of the seeds. */
+  /**
+   * Deletes the seed's recording, unless it is the first of its kind of failure and fewer than `maxKeptRuns` are kept.
+   * Must be called with each result, in the order of the seeds.
+   */
   prune(result: SeedResult): void {
     if (isWorthKeeping(result, this.#kept)) this.#kept.add(identifyGroup(result));
     else removeFolder(this.orderFor(result.seed).path);
   }
 
   /**
-   * Whether the seed's run can be saved without running it again. Its recording must exist, and `mustRunAgain` must be false.
-   * Both are checked, because an unusable recording stays on disk until `prune` deletes it.
+   * Whether the seed's run can be saved without running it again. Its recording must exist, and `mustRunAgain` must be
+   * false. Both are checked, because an unusable recording stays on disk until `prune` deletes it.
    */
   has(result: SeedResult): boolean {
     return !mustRunAgain(result) && existsSync(join(this.orderFor(result.seed).path, resultFile));
@@ -101,7 +107,8 @@ export class FirstRuns extends ScratchRuns {
     for (const name of readdirSync(path)) renameSync(join(path, name), join(folder.path, name));
     const { report } = finished;
     const { program, customResultsFolder } = this.#saving;
-    // If the run executes a script, its command is `harness replay FOLDER`. The folder has moved, so update the command.
+    // If the run executes a script, its command is `harness replay FOLDER`. The folder has moved, so update the
+    // command.
     const command =
       report.planCommand === undefined ? report.command : replayCommand(folder.name, program, customResultsFolder);
     return { ...finished, folder, report: { ...report, name: folder.name, command } };

@@ -84,7 +84,9 @@ export class FoundFailures implements AsyncDisposable {
     this.#setup.observer.emit({ type: 'failure-found', result, test: this.#testFor(seed), path });
   }
 
-  /** Must be called after the last seed, with the results whose runs should be kept. Writes their plans to disk at once. */
+  /**
+   * Must be called after the last seed, with the results whose runs should be kept. Writes their plans to disk at once.
+   */
   select(results: readonly SeedResult[]): void {
     clearTimeout(this.#timer);
     this.#selected = results;
@@ -92,8 +94,8 @@ export class FoundFailures implements AsyncDisposable {
   }
 
   /**
-   * Saves the runs that were given to `select`, and deletes the folders of all others. `featured` is the seed of the main
-   * failure. Only its run gets the full set of reports.
+   * Saves the runs that were given to `select`, and deletes the folders of all others. `featured` is the seed of the
+   * main failure. Only its run gets the full set of reports.
    */
   async saveSelected(featured: number | undefined): Promise<readonly SavedSeed[]> {
     const { store, observer } = this.#setup;
@@ -137,7 +139,8 @@ export class FoundFailures implements AsyncDisposable {
     for (const result of this.#found.values()) {
       const saving = this.#savePlan(result);
       this.emit(result);
-      // If the run's folder could not be created, leave the run to `saveSelected`, which tries again and reports the error.
+      // If the run's folder could not be created, leave the run to `saveSelected`, which tries again and reports the
+      // error.
       if (saving.folder !== undefined) saving.done ??= this.#saveRun(saving, 'seed').then(() => this.#announce());
     }
     this.#announce();

@@ -66,7 +66,9 @@ export class IsolatedWorker {
   /** Started by the first job. */
   #process: ReturnType<typeof spawn> | undefined;
 
-  /** `maxCores` pins the child to that many cores. All workers of this process with the same value use the same cores. */
+  /**
+   * `maxCores` pins the child to that many cores. All workers of this process with the same value use the same cores.
+   */
   constructor(maxCores?: number) {
     this.#maxCores = maxCores;
   }
@@ -104,8 +106,8 @@ export class IsolatedWorker {
   }
 
   /**
-   * Copies a recorded run from the child's in-memory file system to the disk. A failed copy is ignored, because the child
-   * may already have deleted a recording that is not needed.
+   * Copies a recorded run from the child's in-memory file system to the disk. A failed copy is ignored, because the
+   * child may already have deleted a recording that is not needed.
    */
   async #copyOut(from: string, to: string): Promise<void> {
     removeFolder(to);

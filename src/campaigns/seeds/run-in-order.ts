@@ -21,7 +21,10 @@ export interface OrderedRuns {
   /** Whether the results reported so far are enough. */
   readonly isComplete?: () => boolean;
   readonly onResult: (result: SeedResult, number: number) => void;
-  /** Called once `onResult` has received every result that is needed. Runs that are no longer needed may still be active. */
+  /**
+   * Called once `onResult` has received every result that is needed. Runs that are no longer needed may still be
+   * active.
+   */
   readonly onComplete?: (() => void) | undefined;
   /** Called instead of `onResult` for a run that has no result because the time of `--for` was up. */
   readonly onDropped?: (number: number) => void;
@@ -53,8 +56,8 @@ export async function runInOrder(
   let hasGap = false;
   let hasFailed = false;
   /**
-   * The numbers of the runs that missed the deadline, queued for `onDropped`. A run that never started leaves the queue
-   * only if a later run did start.
+   * The numbers of the runs that missed the deadline, queued for `onDropped`. A run that never started is reported only
+   * if a later run did start, because only then does it leave a gap in the results.
    */
   const dropped: number[] = [];
   const errors: unknown[] = [];

@@ -45,7 +45,10 @@ export const isOnlyExit = ({ kind, findings }: SeedResult): boolean =>
 const hasLookedPastExits = ({ failures, count, last }: SeedTotals): boolean =>
   failures.length >= Math.max(pastExits.exits, count / 2) || last - (failures[0]?.seed ?? last) >= pastExits.seeds;
 
-/** After this many seeds with the same reason, a search would hardly reach the required share of conclusive seeds. */
+/**
+ * With `stopsIfFutile`, a search stops if this many first seeds are all inconclusive for the same reason. It would then
+ * be unlikely to reach the required fraction of conclusive seeds.
+ */
 export const futileSeeds = 5;
 
 /** Whether the totals are those of the first few seeds, which were all inconclusive for one reason. */

@@ -22,7 +22,9 @@ export interface SavedSeed {
   readonly run: FinishedRun | null;
   /** Why the run folder is missing or incomplete; null if it is complete. */
   readonly error: string | null;
-  /** Set if `run` was recorded during the search. The seed was then not rerun, so its failure has been seen only once. */
+  /**
+   * Set if `run` was recorded during the search. The seed was then not rerun, so its failure has been seen only once.
+   */
   readonly isFirstRun?: true;
   /** Set if the rerun was interrupted or failed. The folder has the plan of the run, but no report. */
   readonly unfinished?: RunFolder;

@@ -23,7 +23,10 @@ export interface PlannedRun {
   readonly isolation?: Isolation | undefined;
   /** When the main phase ends at the latest, as a value of `Date.now()`. */
   readonly cutsAt?: number | undefined;
-  /** Whether to set `RunResult.script` if this simulated run seems to hang. A replay of that script can confirm the hang. */
+  /**
+   * Whether to set `RunResult.script` if this simulated run seems to hang. A replay of that script can confirm the
+   * hang.
+   */
   readonly reportsHang?: boolean;
   /** Whether the run may be aborted once the search has run too far past `--for` (see `Deadline`). */
   readonly mayDrop?: boolean;
@@ -37,7 +40,10 @@ export interface Isolation {
 }
 
 export interface SeedJob extends PlannedRun {
-  /** Tells the worker where and how to record the run, so that saving a failure needs no rerun. Omit it to record nothing. */
+  /**
+   * Tells the worker where and how to record the run, so that saving a failure needs no rerun. Omit it to record
+   * nothing.
+   */
   readonly order?: RecordingOptions | undefined;
 }
 
@@ -50,8 +56,8 @@ export interface RunResult extends SeedResult {
 }
 
 /**
- * If the run failed or seems to have hung, adds a script of its commands and faults to the result. A replay of the script
- * can confirm the failure. For a hang, the script ends at the unanswered command.
+ * If the run failed or seems to have hung, adds a script of its commands and faults to the result. A replay of the
+ * script can confirm the failure. For a hang, the script ends at the unanswered command.
  *
  * The script omits commands on objects, such as Redis keys, that an already confirmed bug has changed. Otherwise the
  * replay might only find that bug again.
@@ -73,8 +79,8 @@ const progressIntervalMs = 500;
 const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
 
 /**
- * Returns the settings for the job's run. `plan` builds the test. For a store, `plan` may be called again after startup,
- * because harness may learn only then which operations the store's client supports.
+ * Returns the settings for the job's run. `plan` builds the test. For a store, `plan` may be called again after
+ * startup, because harness may learn only then which operations the store's client supports.
  */
 export function settingsOf(
   { cutsAt }: SeedJob,

@@ -45,8 +45,8 @@ export interface RunnerOptions {
   /** Returns where to record the first run of a seed. By default, nothing is recorded. */
   readonly orderFor?: ((seed: number) => RecordingOptions) | undefined;
   /**
-   * Computes the result for one seed. It may call `run` several times. Default: simulates the seed once. If `isRerun` is
-   * true, the seed already has a result, and the function must repeat the run that produced it.
+   * Computes the result for one seed. It may call `run` several times. Default: simulates the seed once. If `isRerun`
+   * is true, the seed already has a result, and the function must repeat the run that produced it.
    */
   readonly runSeed?: ((seed: number, run: Run, isRerun: boolean) => Promise<SeedResult>) | undefined;
 }
@@ -102,8 +102,8 @@ export class SeedPool implements AsyncDisposable {
   readonly #otherThreads: Workers<SeedRunner>;
   readonly #sharedEnclosures: Workers<IsolatedWorker>;
   /**
-   * Workers for the runs that cannot share a worker. Such a run either needs the whole machine, or uses container images,
-   * whose nodes have fixed addresses.
+   * Workers for the runs that cannot share a worker. Such a run either needs the whole machine, or uses container
+   * images, whose nodes have fixed addresses.
    */
   readonly #enclosures: Workers<IsolatedWorker>;
   /** Limits the number of active runs. A run takes one slot, or all of them if it needs the machine to itself. */
@@ -137,9 +137,9 @@ export class SeedPool implements AsyncDisposable {
   }
 
   /**
-   * Returns one function for each run that may be active at the same time. Each function takes a number, usually a seed,
-   * and runs `requestFor(number)`. `check` selects seeds to run twice, in different threads. Comparing their two traces
-   * detects nondeterminism.
+   * Returns one function for each run that may be active at the same time. Each function takes a number, usually a
+   * seed, and runs `requestFor(number)`. `check` selects seeds to run twice, in different threads. Comparing their two
+   * traces detects nondeterminism.
    */
   runners(
     requestFor: (seed: number) => PlanRequest,

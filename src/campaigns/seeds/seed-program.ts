@@ -1,5 +1,6 @@
 /**
- * The entry point of a worker thread. It runs the simulated seeds, shrinking trials and scripts that it receives, one at a time.
+ * The entry point of a worker thread. It runs the simulated seeds, shrinking trials and scripts that it receives, one
+ * at a time.
  */
 import { workerData } from 'node:worker_threads';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
@@ -69,7 +70,8 @@ async function runSeed(job: SimulatedJob): Promise<SeedRun> {
   const finished = order
     ? await recordFirstRun(order, settings)
     : await run(needsHash ? settings : { ...settings, environment: seedEnvironment(test) });
-  // The symptom of a violation includes the rule that a node broke, but the first run of a protocol skips those checks.
+  // A violation's symptom names the protocol rule that a node broke. A protocol's first run does not check those rules,
+  // so a seed with a violation runs again with the checks on.
   const lacksRules =
     !record && finished.report.outcome.kind === 'violated' && !capabilitiesOf(test.system).isSupervised;
   const { symptoms, warnings } = (lacksRules ? await run({ ...settings, checksRules: true }) : finished).report;

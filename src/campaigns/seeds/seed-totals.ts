@@ -27,21 +27,27 @@ export interface InconclusiveReason {
   readonly first: number;
 }
 
-/** The seeds that had one kind of excuse. `excuse` comes from the first of them. */
+/**
+ * Counts the seeds that had one kind of suspicious event that does not fail a run, such as a node's warning. `excuse`
+ * is the event as it occurred in the seed `first`.
+ */
 export interface ExcuseCount {
   readonly excuse: Excuse;
   readonly seeds: number;
   readonly first: number;
 }
 
-/** The seeds in which one check was complete, had a gap, or was skipped. `account` comes from the first of them. */
+/**
+ * Counts the seeds in which one check ended in the same way: completed, partly done, or skipped. For example, 12 seeds
+ * may have had incomplete final reads. `account` names the check, and says how it ended in the seed `first`.
+ */
 export interface CheckCount {
   readonly account: CheckAccount;
   readonly seeds: number;
   readonly first: number;
 }
 
-/** The seeds that failed like one entry of the folder of failures. `example` is the first of them. */
+/** Counts the seeds that matched one known failure (see `--failures`). `example` is the first of those seeds. */
 export interface AlikeSeeds {
   readonly like: Likeness;
   readonly example: SeedResult;
@@ -63,8 +69,8 @@ export interface SeedTotals {
   readonly figures: Figures;
   readonly leaderChanges: number;
   /**
-   * Three counts of runs: with a leader change, with a stalled thread, and with a successful admin call. Missing if some
-   * of the merged totals lack these counts.
+   * Three counts of runs: with a leader change, with a stalled thread, and with a successful admin call. Missing if
+   * some of the merged totals lack these counts.
    */
   readonly reached?: Reached | undefined;
   /**
@@ -90,8 +96,8 @@ export interface SeedTotals {
   /** The reasons why seeds were inconclusive, in order of first occurrence. */
   readonly doubts: readonly InconclusiveReason[];
   /**
-   * Counts the suspicious events that did not fail a run, such as a node's warning, in order of first occurrence. Events
-   * in failed runs are not counted.
+   * Counts the suspicious events that did not fail a run, such as a node's warning, in order of first occurrence.
+   * Events in failed runs are not counted.
    */
   readonly excuses?: readonly ExcuseCount[] | undefined;
   /**
@@ -99,9 +105,12 @@ export interface SeedTotals {
    * included.
    */
   readonly checks?: readonly CheckCount[] | undefined;
-  /** The failures that are like a known one. `failures` omits them. */
+  /** The failed seeds that match a known failure, grouped by that failure. `failures` omits them. */
   readonly alike?: readonly AlikeSeeds[] | undefined;
-  /** How many of the seeds in `alike` could not have shown another failure. */
+  /**
+   * How many of the seeds in `alike` could not have shown a second bug, for example because a crash ended them before
+   * the final reads.
+   */
   readonly untested?: number | undefined;
   /** The seeds that had not finished when the time was up. No other total includes them. */
   readonly dropped?: readonly number[] | undefined;
@@ -179,7 +188,9 @@ export function toTotals({ properties, ...result }: SeedResult): SeedTotals {
   };
 }
 
-/** Merges two totals. Each seed in `later` must be higher than those in `earlier`, or be listed in `earlier.dropped`. */
+/**
+ * Merges two totals. Each seed in `later` must be higher than those in `earlier`, or be listed in `earlier.dropped`.
+ */
 export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals {
   if (earlier.count === 0) return later;
   if (later.count === 0) return earlier;
@@ -264,7 +275,10 @@ const identifyCheck = ({ account: { name, gap, skipped, because } }: CheckCount)
 
 const identifyExcuse = ({ excuse }: ExcuseCount): string => `${excuse.kind} ${excuse.rule}`;
 
-/** Returns the keys by which the totals count a seed's excuses, and its reason for being inconclusive or undecided. */
+/**
+ * Returns the keys under which the totals count this seed. `excuses` has one for each suspicious event that did not
+ * fail the run. `doubts` has one for the reason why the seed had no verdict, if it had none.
+ */
 export function listKinds(result: SeedResult): { readonly [Name in 'excuses' | 'doubts']: readonly string[] } {
   const { excuses = [], doubts } = toTotals(result);
   return { excuses: excuses.map(identifyExcuse), doubts: doubts.map(identifyReason) };
@@ -287,7 +301,7 @@ function mergeCounts<Entry extends { readonly seeds: number }>(
   return [...all.values()];
 }
 
-/** Returns one example seed for each matched entry. Tolerated seeds come last. */
+/** Returns one example seed for each known failure that occurred. Tolerated failures come last. */
 export const listExamples = ({ alike = [] }: Pick<SeedTotals, 'alike'>): readonly SeedResult[] =>
   alike
     .toSorted((one, other) => Number(one.like.isTolerated) - Number(other.like.isTolerated))

@@ -1,4 +1,6 @@
-/** What the programs of worker threads have in common: they load the user's system, and answer one job at a time. */
+/**
+ * The code that the entry points of worker threads share. It loads the user's system, and answers one job at a time.
+ */
 import { tmpdir } from 'node:os';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { stores } from '../../../systems/stores/index.ts';
@@ -39,8 +41,8 @@ export function loadCatalogue({
 }
 
 /**
- * Runs a job in a worker thread, and returns its result or its error. First installs `hooks`, the adapters for runs that
- * an older version of harness saved, so that the worker reads such runs as its parent does.
+ * Runs a job in a worker thread, and returns its result or its error. First installs `hooks`, the adapters for runs
+ * that an older version of harness saved, so that the worker reads such runs as its parent does.
  */
 export async function answerJob<Value>(
   hooks: readonly (keyof StoredHooks)[],
