@@ -30,12 +30,15 @@ export type TestEvent =
   | { readonly type: 'nemeses-selected'; readonly test: Test };
 
 export type TestResult =
-  /** `outcome` is the verdict of the command. It differs from that of the run if the failure is like a known one. */
+  /** `outcome` is the verdict of the command. It differs from the run's own if the run matches a known failure. */
   | { readonly kind: 'run'; readonly run: FinishedRun; readonly outcome: RunOutcome; readonly seconds: number }
   | { readonly kind: 'batch'; readonly batch: BatchResult; readonly setup: Setup; readonly seconds: number }
   | { readonly kind: 'interrupted' };
 
-/** `defaultTimeLimit` is the configured time limit. Unlike `timeLimit`, it grows to cover a schedule. */
+/**
+ * Runs the command `test`. `defaultTimeLimit` is the time limit from the configuration. It is extended if the faults of
+ * `--schedule` last longer, whereas an explicit `timeLimit` is not.
+ */
 export async function test(
   options: TestOptions & { readonly defaultTimeLimit?: number | undefined },
   definitions: Definitions,
