@@ -1,4 +1,7 @@
-/** An attempt is an unsaved run that looks for a recorded failure. Its recording is a script, which can be saved instead. */
+/**
+ * Runs attempts to reproduce a known failure, without saving them. An attempt can be recorded as a script, so that it
+ * can be repeated and saved later.
+ */
 import type { Environment } from '../../environments/environment.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunPlan, Test } from '../../run/plan/plan.ts';
@@ -28,7 +31,10 @@ export async function runUnsaved(
   return (await run({ ...unsaved, test, environment, recorder, signal })).report;
 }
 
-/** The recording takes the place of the original script, so it has the same conditions for a pass, even if it did not fail. */
+/**
+ * Runs the test, and records it as a new script. That script is reported in place of the original one, so it inherits
+ * the original's conditions for a pass, such as `needsSuccess`, even if this run did not fail.
+ */
 export async function recordAttempt(
   test: Test,
   settings: AttemptSettings,

@@ -1,4 +1,7 @@
-/** The edits that make a candidate smaller. Each returns a new candidate, or null if it does not apply. */
+/**
+ * The edits with which shrinking makes a failing run smaller, such as removing faults, calls or nodes. Each returns a
+ * new candidate (a script and its cluster), or null if the edit does not apply.
+ */
 import type { NodeId } from '../../core/ids.ts';
 import { type Json, sameJson } from '../../core/json.ts';
 import { type Instant, instant, nanoseconds } from '../../core/time.ts';

@@ -20,7 +20,7 @@ export interface Alignment {
   readonly tolerance: number;
 }
 
-/** An election may end this many timeouts earlier or later than recorded. */
+/** How much earlier or later than recorded an election may end, as a multiple of the system's longest timeout. */
 const electionPaces = 3;
 
 /** `pace` is the system's longest timeout in nanoseconds. Returns undefined if there is no election to align to. */

@@ -45,7 +45,10 @@ export const showsFailure = (report: Verdicts, failure: Failure): boolean =>
 export const isLoop = (failure: Failure): boolean =>
   failure.kind === 'crash' && ['storm', 'runaway'].includes(failure.finding);
 
-/** Returns a name that stays the same across builds, such as `stall` or `linearizable`. A crash's name includes its message. */
+/**
+ * Returns a name that stays the same across builds, such as `stall` or `linearizable`. A crash's name includes its
+ * message.
+ */
 export function nameFailure(failure: Failure): string {
   if (failure.kind === 'crash') return `${failure.finding} ${failure.message}`.trim();
   return failure.kind === 'violation' ? failure.model : failure.kind;

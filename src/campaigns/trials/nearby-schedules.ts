@@ -108,8 +108,8 @@ function* nearbySchedules(
     };
     const moved = moveTimes(swapsNodes ? swapNodes(original, random) : original, scaleGaps(script, factorOf));
     const stretched = stretchTimeouts(plan, scale);
-    // A sequential script starts each step when the previous one ends, so it has few pauses to scale. To get a different
-    // run, also change its seed, which affects the timing and the leader elections.
+    // A sequential script starts each step when the previous one ends, so it has few pauses to scale. To get a
+    // different run, also change its seed, which affects the timing and the leader elections.
     const seed = script.isSequential === true ? script.seed + index + 1 : script.seed;
     const failed = { ...moved, script: { ...moved.script, seed, failedWith: listTiming(stretched) } };
     const nearby = { ...scriptedPlan(stretched, failed), stopsEarly: plan.stopsEarly };

@@ -1,6 +1,6 @@
 /**
- * Repeats a script on real nodes to check whether its bug is fixed. There, a script may fail only some of the time, so it
- * must pass several times.
+ * Repeats a script on real nodes to check whether its bug is fixed. There, a script may fail only some of the time, so
+ * it must pass several times.
  */
 import { pluralize } from '../../core/format.ts';
 import type { RunReport } from '../../report/run-report.ts';
@@ -39,7 +39,8 @@ export async function repeatUntilFailure<Run extends { readonly report: RunRepor
   const rate = scriptIn(plan)?.rate;
   const needed = countRunsToRuleOut(rate);
   let shown = await runOnce();
-  // The loop need not check for Ctrl-C. After Ctrl-C, `runOnce` throws or returns an inconclusive run, which ends the loop.
+  // The loop need not check for Ctrl-C. After Ctrl-C, `runOnce` throws or returns an inconclusive run, which ends the
+  // loop.
   for (let runs = 1; runs < needed && shown.report.outcome.exitCode === 0; runs++) shown = await runOnce();
   const hasPassed = shown.report.outcome.exitCode === 0;
   return { shown, account: hasPassed ? describePasses(needed, rate !== undefined && needed < maxRuns) : undefined };

@@ -1,4 +1,8 @@
-/** Plays the scenarios of a failure under new seeds, and estimates the chance that passing seeds have missed the bug. */
+/**
+ * Checks whether a bug is fixed by running its recipe with new seeds. A recipe lists the failover scenarios, such as
+ * cutting off the leader, that led to the failure. This module also estimates the chance that the bug remains although
+ * all seeds passed.
+ */
 import { formatCount, pluralize } from '../../core/format.ts';
 import { seconds } from '../../core/time.ts';
 import { type FailureSymptom, distinctSymptoms } from '../../report/failure-symptom.ts';
@@ -16,8 +20,8 @@ export interface RecipeSettings extends AttemptSettings {
 }
 
 /**
- * The first seed, the maximum number of seeds, and the maximum work (see work.ts). A replay uses other seeds than those that
- * measured the rate.
+ * The limits for running a recipe: the first seed, the maximum number of seeds, and the maximum work (see work.ts).
+ * `measure` finds the failure rate on the build with the bug. A later replay uses different seeds.
  */
 const budgets = {
   measure: { first: 5_000, seeds: 16, work: 120 },
@@ -26,7 +30,10 @@ const budgets = {
 };
 const maxMissChance = 0.01;
 
-/** Returns the recipe of a run of `--fault-pattern failovers`. A script keeps the recipe that it has. */
+/**
+ * Returns the recipe of a failed run: the scenarios of `--fault-pattern failovers` that had started before the failure
+ * showed. If there are none, as in the run of a script, returns that script's recipe, if any.
+ */
 export function toRecipe(plan: RunPlan, failure: Failure, { scenarios, visibleAt }: FailedTrial): Recipe | undefined {
   const { nemeses, concurrency, timeLimit, liveness } = plan;
   const played = scenarios.filter(({ startedAt }) => startedAt <= (visibleAt ?? Infinity));
@@ -72,7 +79,8 @@ function judgeSeed(
 ): 'recurred' | 'passed' | 'other-failure' | 'inconclusive' {
   const { outcome, reasonData, coverage, counts } = report;
   if (outcome.exitCode === 1) return nameFailures(report).includes(failure) ? 'recurred' : 'other-failure';
-  // A few scenarios need not use every nemesis, or serve every function both with and without faults.
+  // The run consists of only a few scenarios, so it may miss two coverage goals and still count as a pass: injecting a
+  // fault from every nemesis, and completing every type of operation both with and without faults.
   const isMerelyShort =
     reasonData?.[0]?.kind === 'coverage' &&
     counts.ok > 0 &&
@@ -82,7 +90,10 @@ function judgeSeed(
 
 export interface MeasuredRecipe {
   readonly recipe: Recipe;
-  /** The symptoms of the seeds that failed. One bug may show as a stale read in one seed, and as a lost write in another. */
+  /**
+   * The symptoms of the seeds that failed. One bug may show as a stale read in one seed, and as a lost write in
+   * another.
+   */
   readonly symptoms: readonly FailureSymptom[];
 }
 
@@ -103,9 +114,15 @@ export interface RecipeResult extends Pick<Recipe, 'rate'> {
   readonly passes: number;
   /** The number of seeds that failed in another way than the recorded run. */
   readonly otherFailures: number;
-  /** A seed with the recorded failure. If most seeds failed in another way, it is the first of those. */
+  /**
+   * A seed that reproduced the recorded failure. If none did, but more seeds failed in another way than passed, this is
+   * the first seed that failed.
+   */
   readonly failing?: Attempt | undefined;
-  /** A seed that passed. Set only if so many have passed that the buggy build would hardly have done the same. */
+  /**
+   * A seed that passed. Set only if so many seeds passed that a build with the bug would do so with a probability below
+   * 1%.
+   */
   readonly passing?: Attempt;
 }
 
@@ -124,8 +141,8 @@ export async function replayRecipe(recipe: Recipe, play: PlaySeed): Promise<Reci
 }
 
 /**
- * The chance that the buggy build would pass this many seeds in a row. It is beta-binomial with a uniform prior, so a rate
- * that rests on few seeds needs more passes.
+ * The chance that the buggy build would pass this many seeds in a row. It is beta-binomial with a uniform prior, so a
+ * rate that rests on few seeds needs more passes.
  */
 function missChance({ passes, rate }: RecipeResult): number {
   if (rate === undefined) return 1;
@@ -134,7 +151,10 @@ function missChance({ passes, rate }: RecipeResult): number {
   return chance;
 }
 
-/** Says what the seeds show, if none had the recorded failure. */
+/**
+ * Describes how many seeds passed, and how strongly that suggests a fix. Call it only if no seed had the recorded
+ * failure.
+ */
 export function describePasses(result: RecipeResult): string {
   const { passes, otherFailures } = result;
   const others = ` ${pluralize(otherFailures, 'seed')} failed in another way; look for that failure with harness explore.`;

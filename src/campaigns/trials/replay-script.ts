@@ -18,7 +18,7 @@ export interface ScriptReplay {
   /** The plan of the run that `row` describes: the script itself, or another attempt. */
   readonly plan: RunPlan;
   readonly row: RunSummary;
-  /** What else was tried, if the script itself did not fail. */
+  /** A message that says which further runs were tried. Set only if the script's first run did not fail. */
   readonly account?: string | undefined;
 }
 
@@ -48,7 +48,8 @@ export async function replayScript(
   const exact = await runUnsaved(test, settings);
   const mustRetry = hasFailedBefore(plan) && exact.outcome.exitCode !== 1;
   const { shown, account } = mustRetry ? await retryScript(test, script, exact, settings) : {};
-  // A seed of the scenarios passes under the coverage goals of a script, so judge its recording.
+  // A run with a new seed (see recipes.ts) may be inconclusive only because it is too short for the coverage goals of a
+  // normal run. A script has fewer goals, so run the recorded script of that seed and use its verdict.
   const report =
     shown?.report.outcome.exitCode === 2
       ? await runUnsaved({ ...test, plan: shown.plan }, settings)

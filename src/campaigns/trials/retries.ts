@@ -1,6 +1,10 @@
 /**
- * Looks for the failure of a script that no longer fails. A script fixes times and nodes, so it may miss a bug that is still
- * there. The stages are, in order: the script with aligned elections, its scenarios under new seeds, and nearby schedules.
+ * Tries to reproduce a failure whose script no longer fails. A script fixes times and nodes, so it may miss a bug that
+ * is still there. The stages are, in order:
+ *
+ * 1. Run the script again, adjusted to when elections end and which nodes win them (election-alignment.ts).
+ * 2. Run the failover scenarios that led to the failure with new seeds (recipes.ts).
+ * 3. Run the same faults and calls at other times and on other nodes (nearby-schedules.ts).
  */
 import { pluralize } from '../../core/format.ts';
 import type { RunReport } from '../../report/run-report.ts';
@@ -15,7 +19,10 @@ import { type NearbyResult, searchNearby } from './nearby-schedules.ts';
 import { type PlaySeed, type RecipeSettings, createSeedPlayer, describePasses, replayRecipe } from './recipes.ts';
 
 export interface Retries {
-  /** The attempt to report in place of the script: one that failed, or a pass if the script missed its roles. */
+  /**
+   * The run to report instead of the script's own run. It is a retry that failed, if any. It may also be a retry that
+   * passed, if the script's own run was inconclusive, for example because its fault missed the leader.
+   */
   readonly shown: Attempt | undefined;
   /** Sentences that say what was tried, and with which result. */
   readonly account: string;

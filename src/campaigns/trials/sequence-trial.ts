@@ -27,8 +27,8 @@ export function withOwnNemeses(plan: RunPlan): RunPlan {
 }
 
 /**
- * Describes a run's first violation by short names, so that shrinking can recognize the same bug in another run. The names
- * leave out the affected key or table, and the affected replica.
+ * Describes a run's first violation by short names, so that shrinking can recognize the same bug in another run. The
+ * names leave out the affected key or table, and the affected replica.
  *
  * If two dumps of the store's data differ in several ways, each difference gets a name. The first would not be enough,
  * because their order depends on which node is the leader, and that varies between runs on real nodes.
@@ -42,9 +42,9 @@ export function nameViolations(report: RunReport, failure: Failure): readonly st
 }
 
 /**
- * Whether a run shows the failure that is being shrunk. Random commands often hit several bugs, so if `violation` is set,
- * the run must have a violation with that name. A node's exit and its failure to restart count as the same failure, because
- * a crash during a restart may be reported as either.
+ * Whether a run shows the failure that is being shrunk. Random commands often hit several bugs, so if `violation` is
+ * set, the run must have a violation with that name. A node's exit and its failure to restart count as the same
+ * failure, because a crash during a restart may be reported as either.
  */
 export function showsSameFailure(
   report: RunReport,
@@ -64,7 +64,9 @@ export function showsSameFailure(
 export const findFailureEnd = (report: RunReport, failure: Failure): number =>
   (failure.kind === 'violation' ? findEvidence(report, failure).at : null) ?? Infinity;
 
-/** Removes the actions that the run had not started by the time `until`. `calls` is the number of calls started by then. */
+/**
+ * Removes the actions that the run had not started by the time `until`. `calls` is the number of calls started by then.
+ */
 function cutAfter(script: Script, { faults }: RunReport, calls: number, until: number): Script {
   const left = { call: calls, inject: faults.filter(({ begunAt }) => begunAt < until).length, heal: Infinity };
   const end = script.actions.findIndex(({ type }) => left[type]-- === 0);

@@ -1,4 +1,7 @@
-/** A trial runs one candidate in simulation, and reports whether it still has the failure. */
+/**
+ * Runs one trial of shrinking: it simulates a smaller version of a failing run, and reports whether the failure still
+ * occurs.
+ */
 import { type Operation, operationsIn, effectsOf } from 'knossos-ts';
 import type { Unanswered } from '../../core/command-tally.ts';
 import type { RoleChange } from '../../core/inspection.ts';
@@ -75,11 +78,16 @@ export interface FailedTrial {
   readonly anomaly: string | undefined;
   /** For the workload `commands`, the object (such as a key or a table) that differed between two dumps of the data. */
   readonly object?: string | undefined;
-  /** The kind of rule that a node broke before the failure. */
+  /** The kind of warning about a node that preceded the failure, such as `lost-entry`. */
   readonly rule: NodeWarning['kind'] | undefined;
 }
 
-/** `evidence`: part of the counterexample. `effect`: may have changed the state. `inert`: a read, or a refused write. */
+/**
+ * How a client's call relates to the failure:
+ * - `evidence`: the call is part of the counterexample.
+ * - `effect`: the call may have changed the state.
+ * - `inert`: the call changed nothing, because it is a read or a refused write.
+ */
 export type CallRole = 'evidence' | 'effect' | 'inert';
 
 export type RunTrial = (request: TrialRequest) => Promise<TrialResult>;
