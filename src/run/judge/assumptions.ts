@@ -1,6 +1,7 @@
 /**
- * Checks whether a run stayed within the assumptions of a claim. If it did not, the claim is not enforced: neither its
- * model nor its bounds on progress and agreement.
+ * Checks whether a run stayed within the assumptions of a claim. A claim is a guarantee that a system declares, such as
+ * "linearizable if the clock error is bounded". If the run broke an assumption, harness enforces neither the claim's
+ * consistency model nor its deadlines for recovery and convergence.
  */
 import { formatElapsed } from '../../core/time-format.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -14,7 +15,10 @@ import type { LoggedFault } from '../facts/fault-log.ts';
 import type { RunConditions } from '../facts/run-facts.ts';
 import { strictestAssumptions } from '../plan/assumptions.ts';
 
-/** Returns the history index from which a fault may have an effect. A stall has none while it waits for its site. */
+/**
+ * Returns the history index from which a fault may have an effect. For most faults, that is when they are requested. A
+ * thread pause takes effect only once a thread reaches the chosen call, such as an fsync.
+ */
 const startOf = (fault: LoggedFault): number => (isThreadStall(fault.begin.fault) ? fault.confirmed : fault.requested);
 
 /** Describes how the run exceeded the claim's assumptions, or returns null if it did not. */
@@ -41,9 +45,10 @@ export function findExceededAssumption(claim: Claim, conditions: RunConditions):
 }
 
 /**
- * Separates excused findings from the rest. A finding about progress or agreement is excused if the run exceeded the
- * assumptions of every claim that it violates. Other findings, such as crashes, depend on no assumption. `functions`
- * are the workload's functions.
+ * Separates the failures that count against the system (`findings`) from those that do not (`excused`). A stall or a
+ * failure to converge is excused if every guarantee that forbids it relies on an assumption that the run broke, such as
+ * a bound on the clock error. Other failures, such as crashes, are never excused here. `functions` are the operations
+ * that the workload calls, such as `read` and `write`.
  */
 export function excuseFindings(
   recorded: readonly FindingReport[],
@@ -62,14 +67,17 @@ export function excuseFindings(
     const healthy = findHealthyNodes(conditions, at);
     const countLive = (some: readonly Claim[]): number =>
       functions.filter((f) => some.some((claim) => claim.live(healthy, conditions.nodes).includes(f))).length;
-    // Excuse the stall if some function is guaranteed only by a claim that is not enforced. That function may be the
-    // one that stalled.
+    // Excuse the stall if the broken assumptions leave some operation, such as `write`, without a guarantee of
+    // progress. That operation may be the one that stalled.
     return countLive(enforced) < countLive(claims);
   };
   return { findings: recorded.filter((one) => !isExcused(one)), excused: recorded.filter(isExcused) };
 }
 
-/** Returns the nodes that the liveness phase had not disabled at this time. */
+/**
+ * Returns the nodes that had to make progress at the time `at`. While harness tests liveness, it may keep some nodes
+ * faulty on purpose, so those nodes are left out.
+ */
 function findHealthyNodes({ nodes, faults }: RunConditions, at: number): readonly NodeId[] {
   const lasting = faults.filter(
     ({ begin, begunAt, active }) => begin.nemesis === 'liveness' && begunAt <= at && at <= active.to,

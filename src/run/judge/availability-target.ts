@@ -1,6 +1,6 @@
 /**
- * Checks the fraction of calls that succeeded against `--availability`. A shortfall is a finding about the whole run,
- * so it has no `Incident`.
+ * Checks the fraction of calls that succeeded against `--availability`. Missing that target fails the run. The report
+ * shows no `Incident` for this failure, because it concerns the whole run and no single moment.
  */
 import type { Operation } from 'knossos-ts';
 import { formatTime } from '../../core/time-format.ts';
@@ -56,8 +56,8 @@ const countByFunction = (operations: readonly Operation[]): string =>
   ).join(', ');
 
 /**
- * Turns a missed availability target into a coverage gap if harness lost its connection to the cluster during the run.
- * The failed calls then say nothing about the store.
+ * Makes a run inconclusive instead of failed if it missed `--availability` and harness lost its own connection to the
+ * cluster during the run. The failed calls then say nothing about the store.
  */
 export function excuseRelayOutages(
   findings: readonly FindingReport[],

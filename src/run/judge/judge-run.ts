@@ -131,11 +131,12 @@ export async function judgeRun(
 }
 
 /**
- * Whether the history so far has an unexcused finding of one of the `kinds`, such as a stall or a crash. A finding is
- * excused if a fault explains it. Only an unexcused finding may end a run early.
+ * Whether the history so far shows a failure of one of the `kinds`, such as a stall or a crash, that counts against the
+ * system. Only such a failure may end a run early. For example, the crash of a node whose files harness has corrupted
+ * does not count.
  *
- * A stall or a divergence after a clock fault does not count yet if harness will repeat the run without clock faults. That
- * repetition shows whether the clock was the cause.
+ * Stalls and differing replicas do not count yet if harness will repeat the run without its clock faults. That second
+ * run shows whether the clock was the cause.
  */
 export function hasUnexcusedFinding(
   recording: Pick<Recording, 'test' | 'events'>,
@@ -156,8 +157,8 @@ export function checkPropertySoFar(test: Test, events: Recording['events']): Pro
 }
 
 /**
- * Whether the history so far definitely violates the workload's property. A violation does not count if later events may
- * cancel it. For example, an unexpected change of the data may turn out to come from a background job.
+ * Whether the history so far definitely violates the workload's property. A violation does not count if later events
+ * may cancel it. For example, an unexpected change of the data may turn out to come from a background job.
  */
 export function hasViolatedProperty(test: Test, events: Recording['events']): boolean {
   const result = checkPropertySoFar(test, events);
@@ -176,8 +177,8 @@ function countFailures(
   const { damaged } = run;
   const operations =
     damaged.length === 0 ? run.operations : run.operations.filter(({ node = '' }) => !damaged.includes(node));
-  // A finding such as a crash may end the run early and abort the calls in progress, so availability is not checked then.
-  // A failed assertion does not prevent the check.
+  // A finding such as a crash may end the run early and abort the calls in progress, so availability is not checked
+  // then. A failed assertion does not prevent the check.
   const isChecked = isComplete && corruption.findings.every(({ kind }) => kind === 'assertion');
   const target = excuseRelayOutages(isChecked ? checkAvailability(operations, test.plan.availability) : [], run.marks);
   const refusals = excuseAfterRefusals(run.marks, corruption.models, [...corruption.findings, ...target.findings]);
@@ -201,15 +202,16 @@ function checkEventual(
   const { workload, plan } = test;
   const isHalfUpgraded = listLeftBehind(faultLog(marks), plan.nodes).length > 0;
   const onlyCompare = !hasTraceableReads(keyType(workload) ?? '');
-  // Do not enforce `keepsKeys` after a missed deadline, because a missing key may still be in transit. This covers only
-  // missed deadlines that violate no claim.
+  // `keepsKeys` requires that every key with an acknowledged write still exists at the end. Drop that requirement if a
+  // step of the run, such as the recovery, did not finish in time, because a missing key may still be in transit.
+  // `missedDeadlines` lists only the delays that violate no guarantee of the system.
   const options = { isComplete, onlyCompare, keepsKeys: keepsKeys(test) && missedDeadlines(marks).length === 0 };
   const intact = honestNodes(test).filter((node) => !damaged.includes(node));
   const excuse = isHalfUpgraded
     ? `the run ended with two versions, and ${refusal ?? 'their replicas differ'}`
     : excuseShortWait(test, marks, 'converge');
   const replicas = checkConvergence(operations, marks, intact, { ...options, excuse });
-  // Agreement proves nothing if no node held a value, for example because all nodes abstained.
+  // Equal replicas prove nothing if no node returned a value for any key.
   const isVacuous =
     onlyCompare &&
     (replicas?.found.valid === true || (capabilitiesOf(test.system).mayHideShards && replicas?.report.keys === 0)) &&
@@ -275,7 +277,8 @@ function extractFindings(
     return [finding];
   });
   const functions = test.workload.functions(test.plan.workloadOptions);
-  // Include the system's own claims even without `--liveness`, because a saved run may get its `--claim` afterward.
+  // Load the system's own guarantees of progress even if the run had no `--liveness`, because the user may add
+  // `--claim` later, when checking the saved run.
   const claims = progressClaimsOf({ ...test, plan: { ...test.plan, liveness: true } });
   const { findings, excused } = excuseFindings(recorded, claims, functions, facts);
   const starts = excuseRefusedStarts(test, facts, findings);
@@ -292,7 +295,8 @@ function extractFindings(
     down: starts.down,
     untolerated: [...excused, ...starts.stalls],
   });
-  // Sort by time. If a program fails an assertion and then exits, the assertion says more, and should be reported first.
+  // Sort by time. If a program fails an assertion and then exits, the assertion says more, and should be reported
+  // first.
   const failures = [...assertions.findings, ...exits.findings].toSorted((one, other) => one.at - other.at);
   return { excused, ...starts, ...exits, evidence, findings: [...failures, ...failOnNotices(test, evidence)] };
 }

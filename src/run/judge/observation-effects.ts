@@ -13,8 +13,9 @@ import { type MarkEvent, observationsIn } from '../history/marks.ts';
  * - `gap`: the run tested too little to pass. A violation still counts.
  * - `remark`: shown with the verdict, in the console, on the report page and in results.json.
  * - `console-only`: printed as a warning after the run, and not shown on the report page.
- * - `evidence`: has no effect by itself. A check or a notice (src/report/notices.ts) may use it and show it. For example,
- *   excuses/exits.ts may fail a run because a node exited, and excuses/assertions.ts because an assertion failed.
+ * - `evidence`: has no effect by itself. A check or a notice (src/report/notices.ts) may use it and show it. For
+ *   example, excuses/exits.ts may fail a run because a node exited, and excuses/assertions.ts because an assertion
+ *   failed.
  */
 type Effect = 'failure' | 'incomplete' | 'gap' | 'remark' | 'console-only' | 'evidence';
 
@@ -92,9 +93,12 @@ export function listWarnings(marks: readonly MarkEvent[], report: RunReport, pla
 }
 
 /**
- * Whether to warn about a node that did not respond. The warning may explain an inconclusive run, a failed restart or a
- * stall. In a run with a liveness phase, a stall is no reason to warn, because that phase may keep nodes down on
- * purpose.
+ * Whether to warn that a node was still running at the end of the run, but did not respond. The warning is printed only
+ * if it may explain one of these results:
+ * - The run could neither pass nor fail (exit code 2).
+ * - A node did not start again.
+ * - The cluster stopped making progress. This case does not apply with `--liveness`, because harness may then keep
+ *   nodes down on purpose.
  */
 const isSilenceRelevant = ({ outcome, findings }: RunReport, plan: RunPlan): boolean =>
   outcome.exitCode === 2 ||

@@ -1,6 +1,7 @@
 /**
- * Checks the coverage of admin calls. Unlike other faults, a single call may fail: its node may have lost the quorum, or
- * a kill may have been aimed at it.
+ * Checks that a run tested its admin calls, such as a request for a snapshot. Harness injects them like faults. Unlike
+ * other faults, a single call is allowed to fail, because its node may have lost the quorum or been killed on purpose
+ * during the call.
  */
 import { pluralize } from '../../../core/format.ts';
 import { groupBy } from '../../../core/group-by.ts';
@@ -10,7 +11,7 @@ import type { LoggedFault } from '../../facts/fault-log.ts';
 
 export const isAdminCall = ({ begin }: LoggedFault): boolean => begin.fault.kind === 'admin';
 
-/** Whether a kill, a power loss or a fault at a call site hit the call before it had returned. */
+/** Whether a kill, a power loss or a fault at a chosen disk call hit while the admin call was in progress. */
 export const wasInterrupted = (call: LoggedFault, faults: readonly LoggedFault[]): boolean =>
   wasHitAtSite(call, faults) ||
   faults.some(
@@ -21,7 +22,10 @@ export const wasInterrupted = (call: LoggedFault, faults: readonly LoggedFault[]
       begin.nodes.some((node) => call.begin.nodes.includes(node)),
   );
 
-/** Whether a disk fault that targets a specific call site took effect while the admin call was in progress. */
+/**
+ * Whether a fault at a chosen disk call, such as the fsync of one file, took effect while the admin call was in
+ * progress.
+ */
 export const wasHitAtSite = (call: LoggedFault, faults: readonly LoggedFault[]): boolean =>
   faults.some(
     ({ begin: { fault }, proof, requested, confirmed }) =>

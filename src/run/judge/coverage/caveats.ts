@@ -39,7 +39,10 @@ const keyedModels = ['cas-register', 'put-if-absent', 'counter', 'set', 'list-ap
 /** How long before a fault a write counts as at risk, in nanoseconds. A fault is most likely to lose recent writes. */
 const lossWindow = 1e9;
 
-/** Returns the settings that a pass depends on, and its caveats. */
+/**
+ * Returns two things that qualify a passing run: the store's settings under which it passed, and its caveats, such as
+ * that no read could have revealed a lost write.
+ */
 export function describePass(test: Test, run: Run): Pick<RunReport, 'settings' | 'caveats'> {
   const { system, plan, workload } = test;
   const functions = workload.functions(plan.workloadOptions);
@@ -117,7 +120,7 @@ function findUnservedFailover({ operations, faults, marks }: Run, { nodes, role 
     const isDuring = withinAnyFault(some);
     return operations.some((operation) => operation.type === 'ok' && isDuring(operation));
   };
-  // If no operation succeeded during any fault of the run, the fault coverage already says so. Add no caveat then.
+  // Add no caveat if no operation succeeded during any fault at all, because fault-coverage.ts reports that.
   if (first?.successor === undefined || isServedDuring(hits.map(({ fault }) => fault)) || !isServedDuring(faults))
     return [];
   const fault = first.fault.begin.nemesis;

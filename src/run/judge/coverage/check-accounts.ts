@@ -1,4 +1,7 @@
-/** Finds out which of the checks at the end of a run were complete. */
+/**
+ * Records for each check at the end of a run, such as the final reads or the comparison of the replicas, whether it was
+ * completed, left unfinished or skipped.
+ */
 import { traitsOf } from '../../../core/environment-traits.ts';
 import { formatCount, pluralize } from '../../../core/format.ts';
 import { type Observation, ofKind } from '../../../core/observed/observations.ts';
@@ -43,8 +46,8 @@ function accountForConvergence(
   if (uncompared !== undefined) return { name, gap: `peek kept failing on ${uncompared.nodes.join(', ')}` };
   const [unowned] = ofKind(observations, 'unowned-keys');
   if (unowned !== undefined) return { name, gap: `no node answered for ${pluralize(unowned.count, 'key')}` };
-  // Report the comparison as skipped if a node is missing or the replicas differ. At this point, either problem must
-  // have been excused by the run's faults.
+  // Report the comparison as skipped if a node's values were not read, or if the replicas differ. Neither problem has
+  // failed the run, so the run's faults must have excused it.
   const compared = new Set(sinceLastResume(marks).flatMap(({ mark }) => (mark.mark === 'peek' ? mark.node : [])));
   const hasAgreed =
     nodes.every((node) => compared.has(node)) && ofKind(observations, 'differing-replicas').length === 0;
@@ -77,8 +80,8 @@ export function accountForChecks(
 }
 
 /**
- * Returns a function that explains why a recovery check, such as `converges`, was skipped or not enforced. For example, a
- * node may still have been down.
+ * Returns a function that explains why a recovery check, such as `converges`, was skipped or not enforced. For example,
+ * a node may still have been down.
  */
 function explainChecks(
   test: Test,
@@ -87,7 +90,8 @@ function explainChecks(
   const recorded = marks.flatMap(({ mark }) => (mark.mark === 'phase' ? (mark.rulings ?? []) : []));
   const hasNodeDown =
     damaged.length > 0 || ofKind(observationsIn(marks), 'not-ready').some(({ silent }) => silent !== undefined);
-  // If the run reached a check, the history says whether the check was enforced. Otherwise, this function works that out.
+  // The history records whether a check was enforced only if the run got as far as that check. For any other check,
+  // work out the answer from the state at the end of the run.
   const ruleNow = (check: CheckName): Ruling => {
     const isRealTime = !traitsOf(test.plan.environment).hasVirtualTime;
     const hasFindings = marks.some(({ mark }) => mark.mark === 'finding' && mark.node !== '');

@@ -1,4 +1,7 @@
-/** The result of a coverage check, with its advice still as data. `toCoverageItem` turns it into text. */
+/**
+ * The result of one check that a run tested enough, such as "some write succeeded". Its advice to the user is a
+ * structured list, which `toCoverageItem` turns into text.
+ */
 import type { Observation } from '../../../core/observed/observations.ts';
 import { type Advice, type Statement, describeStatement } from '../../../report/reasons.ts';
 import type { CoverageItem } from '../../../report/run-report.ts';

@@ -42,7 +42,7 @@ export interface CoverageInput extends FaultCoverageInput {
   readonly imported?: Pick<ProgramWorkload['recorded'], 'hasFinalPhase' | 'functions'> | undefined;
   /** The nodes whose data was corrupted. Default: none. */
   readonly corrupted?: readonly string[];
-  /** Whether the history has its end mark. */
+  /** Whether the history records the end of the run. False if the history was cut short. */
   readonly ended: boolean;
   readonly interrupted: boolean;
   /** The run's missed deadlines, and the failures of its environment. */
@@ -51,7 +51,10 @@ export interface CoverageInput extends FaultCoverageInput {
   readonly finalFrom: number;
   /** The history index from which calls probe whether the cluster has recovered. Default: `finalFrom`. */
   readonly recoveryFrom?: number | undefined;
-  /** When quorum churn ended, in nanoseconds. Undefined if the run had no quorum churn. */
+  /**
+   * When quorum churn ended, in nanoseconds. Quorum churn is the fault pattern that keeps changing which nodes form the
+   * working majority. Undefined if the run used another pattern.
+   */
   readonly churnEnd?: number | undefined;
   /** Whether the main phase lasted until the time limit. Default: false. */
   readonly reachedTimeLimit?: boolean;
@@ -66,8 +69,8 @@ export interface CoverageInput extends FaultCoverageInput {
 const minOkFraction = 0.5;
 
 /**
- * For workloads with `mayFailOften`, the minimum number of successes, summed over all functions. It applies instead of
- * `minOkFraction`.
+ * The minimum number of successful calls, of all functions together, for a workload in which even a correct store may
+ * fail most calls (`mayFailOften`). It applies instead of `minOkFraction`.
  */
 const minOkCount = 20;
 
@@ -212,8 +215,8 @@ function succeededOutsideFaults(
 }
 
 /**
- * Requires a successful write during quorum churn. Otherwise, the operations before the first quorum change and after
- * the last one could satisfy all other coverage items.
+ * Requires a successful write during quorum churn, while the faults keep changing which nodes form the majority.
+ * Otherwise, a run could pass with only the operations before the first change and after the last one.
  */
 export function wroteDuringChurn(
   { operations, faults: [first], reachedTimeLimit }: Pick<CoverageInput, 'operations' | 'faults' | 'reachedTimeLimit'>,
@@ -429,7 +432,8 @@ function tallyOperations({
   mayRefuseMembership = false,
 }: OperationsInput): (f: string) => FunctionTally {
   const overlaps = overlapsAnyFault(faults);
-  // A refused membership change may last the whole run, so successes during it still count as fault-free.
+  // If the store refuses a membership change, that fault may stay active for the rest of the run. Count the successes
+  // during such a fault as if no fault were active.
   const discountsSuccess = overlapsAnyFault(
     faults.filter((one) => !mayRefuseMembership || !isMembershipChange(one) || (one.proof.held && one.healed.held)),
   );
@@ -500,7 +504,8 @@ export function tallyFinalReads({
     if (read !== null && corrupted.includes(read.node ?? homeOfOperation(read)) && served.has(anywhere(read)))
       reads.delete(id);
   const failed = [...reads.values()].filter((read) => read !== null);
-  // A client whose home node does not serve clients connects to one of the servers instead.
+  // Each client is assigned to a node, its home node. If that node takes no client requests, the client contacts one of
+  // `servers` instead.
   const contacted = failed.flatMap((read) =>
     servers.includes(homeOfOperation(read)) ? homeOfOperation(read) : (read.node ?? servers),
   );
@@ -530,8 +535,8 @@ function findStarvedRead({ operations, finalFrom, clients }: FinalReadsInput): O
 }
 
 /**
- * Requires every planned final read to succeed. For workloads with `mayFailOften`, it is enough that one node serves
- * its final reads.
+ * Requires every planned final read to succeed. If even a correct store may fail most calls (`mayFailOften`), for
+ * example on its followers, it is enough that one node serves its final reads.
  */
 export function finalReadsServed(input: FinalReadsInput & Pick<CoverageInput, 'events'>): Coverage {
   const name = finalReadsItem;

@@ -28,11 +28,11 @@ export interface FaultCoverageInput {
   readonly faults: readonly LoggedFault[];
   readonly marks: readonly MarkEvent[];
   readonly schedule?: PlannedSchedule | undefined;
-  /** The variants that wait for a store to report its leader, such as `kill:primary`. Defaults to none. */
+  /** The requested faults that cannot start until the store reports a leader, such as `kill:primary`. Default: none. */
   readonly primaryTargets?: readonly string[];
   /**
-   * The variants that name a role, a node or a group, such as `kill:n2`. Each must be injected at least once. Defaults
-   * to none.
+   * The requested faults that target a specific role, node or group, such as `kill:n2`. Each must be injected at least
+   * once. Default: none.
    */
   readonly namedTargets?: readonly string[];
   /** Default: none. */
@@ -41,7 +41,9 @@ export interface FaultCoverageInput {
 
 export const isMembershipChange = ({ begin }: LoggedFault): boolean => begin.fault.kind === 'membership';
 
-/** Lists the coverage gaps that the environment has reported, such as a node whose assertion output could not be read. */
+/**
+ * Lists the coverage gaps that the environment has reported, such as a node whose assertion output could not be read.
+ */
 export const listEnvironmentGaps = (marks: FaultCoverageInput['marks']): readonly Coverage[] =>
   marks
     .flatMap(({ mark }) => (mark.mark === 'phase' ? (mark.coverageGaps ?? []) : []))
@@ -96,8 +98,8 @@ function faultsInjected({ nemeses, faults, marks, schedule, primaryTargets = [] 
         (one) => one.begin.nemesis === nemesis && (one.proof.held || (isAdminCall(one) && wasHitAtSite(one, faults))),
       ),
   );
-  // Check the variants that target the primary separately. They may wait forever for a leader, while other variants of
-  // the same nemesis are injected.
+  // Check faults such as `kill:primary` separately. They may wait forever for a leader while `kill:one` is injected, so
+  // one confirmed kill does not show that the leader was hit.
   const hadLeader = marks.some(({ mark }) => mark.mark === 'leader');
   const waiting = primaryTargets.find(
     (target) =>
@@ -228,7 +230,7 @@ export function unreachedRemarks(
   return [{ text, advice: [{ flag: 'time-limit', text: 'To test every group, run longer or choose other targets.' }] }];
 }
 
-/** Returns the nodes that a store has not added back in time. */
+/** Returns the nodes that did not rejoin the cluster in time after a membership change. */
 export const listUnreturned = (faults: readonly LoggedFault[]): readonly string[] =>
   faults.flatMap(({ begin: { fault }, healed }) => (fault.kind === 'membership' && !healed.held ? fault.node : []));
 
@@ -260,7 +262,9 @@ const detectionDelay = 2e9;
 /**
  * Returns a remark if failover went untested: faults hit the leader for long enough, but no other node took over.
  * Returns null otherwise, and for systems that do not report a leader. Each replication group is considered separately.
- * `shortFaults` is set if the run is on real nodes and its fault pattern is not `long`.
+ *
+ * `shortFaults` only decides which flag the advice names. It is set for a run on real nodes whose `--fault-pattern` is
+ * not `long`.
  */
 export function failoverRemark(
   faults: readonly LoggedFault[],

@@ -35,7 +35,8 @@ interface Outage extends Span {
 const name = 'kept serving';
 
 export function checkOutages(input: OutageInput): Coverage {
-  // Let faults excuse a group's outage, because a group can lose its majority while the cluster keeps one.
+  // A single replication group, such as a shard, may always be unavailable during a fault, because it can lose its
+  // majority while the whole cluster keeps one.
   const groups = [...(input.groups ?? [])].map(([group, operations]) =>
     checkCalls({ ...input, operations, keepsMajority: false }, group),
   );
@@ -43,7 +44,10 @@ export function checkOutages(input: OutageInput): Coverage {
   return checkCalls(input) ?? groups.find((one) => one !== undefined) ?? { name, met: true, text };
 }
 
-/** Returns a coverage gap if an outage lasted too long. The calls are those of `group`, if it is set. */
+/**
+ * Returns an unmet coverage requirement if an outage lasted too long. If `group` is set, `input` has only the calls to
+ * that replication group.
+ */
 function checkCalls(input: OutageInput, group?: string): Coverage | undefined {
   const { main, keepsMajority } = input;
   // Do not let a failed admin call excuse an outage, because the outage may have caused the call to fail.

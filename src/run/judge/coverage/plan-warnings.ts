@@ -1,4 +1,6 @@
-/** Predicts from a plan that its run will test too little, so that the user need not wait for the verdict to learn it. */
+/**
+ * Predicts from a plan that its run will test too little, so that the user need not wait for the verdict to learn it.
+ */
 import { type Fault, type FaultKind, type FaultVariant, isOneWay } from '../../../environments/faults.ts';
 import { listModels } from '../../../report/reasons.ts';
 import type { Catalogue } from '../../plan/catalogue.ts';
@@ -43,7 +45,8 @@ function checkClients(test: Test): string | null {
 
 function checkClaims(test: Test, { workloads }: Catalogue): string | null {
   const { plan, system } = test;
-  // The comparison of the replicas at the end of a run can decide `eventual` without the workload.
+  // Skip eventual consistency if harness can read each node's local values. It then checks that model by comparing the
+  // replicas at the end of the run, whatever the workload is.
   const claims = claimsOf(test).filter(({ model }) => model !== 'eventual' || !canPeek(system));
   const unchecked = claims.filter((claim) => uncoveredBy(claim, test).length === 0 && !isEnforceable(claim, test));
   if (unchecked.length === 0 || onlyReads(test)) return null;
@@ -59,7 +62,8 @@ function checkClaims(test: Test, { workloads }: Catalogue): string | null {
 
 function checkLiveness(test: Test): string | null {
   const { plan, system, workload } = test;
-  // With a recovery time, the phase needs no claim, and requires only the functions that the clients have called.
+  // With `--stall-time` or `--recovery-time`, there is nothing to warn about. Liveness is then checked even if the
+  // system guarantees no progress, and only for the functions that the clients have called.
   if (!plan.liveness || plan.stallTime !== undefined) return null;
   if (!workload.functions(plan.workloadOptions).some((f) => liveFunctions(test).includes(f)))
     return `No claim of ${system.name} guarantees progress with this workload and these options, so the run cannot pass. Remove --liveness.`;

@@ -60,12 +60,13 @@ export function findCoverage(
     const { script } = plan.pattern;
     const fix = mayPass ? checkFixCoverage(script, plan, end) : [];
     const required = faults.filter((one) => injected.mayRefuseMembership !== true || !isMembershipChange(one));
-    // A replayed script can normally pass without final reads. But if the system stalled and harness tolerated the stall,
-    // the final reads must succeed, because nothing else shows that the system has recovered.
+    // A replayed script can normally pass without final reads. But if the system stalled and harness tolerated the
+    // stall, the final reads must succeed, because nothing else shows that the system has recovered.
     const hasStalled = marks.some(({ mark }) => mark.mark === 'finding' && mark.kind === 'liveness');
     const served = mayPass && hasStalled ? [finalReadsServed(finalReads)] : [];
-    // A short script often leaves coverage gaps, such as a volume that was never written to, so ignore them. The exception
-    // is a run in which harness could not read a node's assertion output: then report all of the environment's gaps.
+    // A short script often leaves coverage gaps, such as a volume that was never written to, so ignore them. The
+    // exception is a run in which harness could not read a node's assertion output: then report all of the
+    // environment's gaps.
     const unread = observationsIn(marks).some(({ kind }) => kind === 'unread-assertions')
       ? listEnvironmentGaps(marks)
       : [];
@@ -90,8 +91,10 @@ export function findCoverage(
   });
   if (!loadOf(test).callsDuringFaults) return withoutServing(common).map((item) => loadOf(test).adaptAdvice(item));
   const main = imported === undefined ? mainPhase(marks) : null;
-  // Quorum churn always leaves a working majority, so its faults do not excuse an outage. This rule does not apply to
-  // protocol systems: they may need all their nodes, and the liveness phase checks their claimed availability.
+  // The fault pattern `churn` keeps changing which nodes are faulty, but always leaves a majority working. A store must
+  // therefore keep serving even while those faults are active, unless a node is lost for good, for example to
+  // corruption. A system that declares its own availability (`claimsLiveness`) is exempt, because it may need all of
+  // its nodes. The liveness check tests such a system against its declaration instead.
   const keepsMajority = plan.pattern.kind === 'churn' && !capabilitiesOf(system).claimsLiveness && damaged.length === 0;
   const recovery = deadlinesOf(findTiming(test, marks)).outage;
   const calls = { events, operations, groups: new GroupHistory(marks).divide(operations) };

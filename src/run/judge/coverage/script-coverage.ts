@@ -1,6 +1,7 @@
 /**
- * The coverage check of a script. A script is small on purpose, so the usual requirements do not apply. The run
- * only has to perform the script's calls and faults, and repeat the conditions of the recorded failure.
+ * Checks that the run of a script tested enough. A script is a fixed list of calls and faults, such as a shrunk
+ * failure. It is small on purpose, so the usual requirements do not apply. The run only has to perform the script's
+ * calls and faults, and repeat the conditions of the recorded failure.
  */
 import type { HistoryEvent, Operation } from 'knossos-ts';
 import { pluralize } from '../../../core/format.ts';
@@ -33,8 +34,8 @@ export function checkScriptCoverage(
   const name = scriptItem;
   const unmet = (text: string): readonly CoverageItem[] => [{ name, met: false, text }];
   if (end === undefined || end.interrupted === true) return unmet('The run ended before the script did. Run it again.');
-  // Count only the calls of the main phase. A liveness phase ends at the first success, so its later calls may never be
-  // made.
+  // Require only the calls up to the end of the main phase. The script's later calls test whether the cluster has
+  // recovered. That test ends at the first success, so some of them may never be made.
   const calls = callsIn(script).filter(({ at }) => at <= script.end.at).length;
   if (operations.length < calls)
     return unmet(`Only ${operations.length} of the script's ${pluralize(calls, 'call')} could be made.`);

@@ -65,7 +65,10 @@ export function upgradeRemarks({ faults }: Recorded, nodes: readonly string[]): 
   ];
 }
 
-/** Returns a clause that quotes an old node's refusal of a newer format. The node may have kept running. */
+/**
+ * Searches the logs for a node on the old version that could not read data from an upgraded node. Returns a clause that
+ * quotes the log line, or null if there is none. The node may have kept running after that line.
+ */
 export async function describeRefusal(faults: readonly LoggedFault[], readLogs: ReadLogs): Promise<string | null> {
   if (faults.every(({ begin }) => upgradedNodes(begin.fault).length === 0)) return null;
   const lines = new Map<string, string>();

@@ -57,7 +57,8 @@ function findCircumstance(
   { node, at }: ObservationOf<'failed-assertion'>,
 ): keyof typeof introductions | undefined {
   const earlier = run.faults.filter(({ begunAt }) => begunAt <= at);
-  // A disk fault can be active while the nodes first start, before the history records it. Read such faults from the plan.
+  // A disk fault can be active while the nodes first start, before the history records it. Read such faults from the
+  // plan.
   const unrecorded = earlier.length === 0 ? listStartFaults(test.plan) : [];
   const lasting = [...unrecorded, ...listLastingFaults(earlier, at)];
   if (lasting.some((fault) => failsDiskCalls(fault) && affectedNodes(fault).some((one) => one === node)))
@@ -65,8 +66,8 @@ function findCircumstance(
   if (corruptedIn(earlier).length > 0) return 'corruption';
   const all = [...unrecorded, ...earlier.map(({ begin }) => begin.fault)];
   if (test.system.kind === 'store' && exceedsSurvival(test, all)) return 'lost-data';
-  // An assertion may rely on an assumption of the system, such as a bound on the clock error. Tolerate the failure if the
-  // system no longer guarantees anything, because each of its guarantees needs an assumption that a fault has broken.
+  // An assertion may rely on an assumption of the system, such as a bound on the clock error. Tolerate the failed
+  // assertion if the faults have broken an assumption of every guarantee that the system declares.
   const exceeded = claimsOf(test).map((claim) => findExceededAssumption(claim, { ...run, faults: earlier }));
   return exceeded.length > 0 && !exceeded.includes(null) ? 'lost-data' : undefined;
 }

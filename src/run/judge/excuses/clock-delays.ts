@@ -1,7 +1,9 @@
 /**
- * Excuses the deadlines that a run has missed because of its clock faults. When a wall clock is set back, a timer that
- * reads it waits that much longer, and a store may accept that by design. The run is therefore repeated without its clock
- * faults (see run.ts), and the miss counts only if that control run misses a deadline too, or with `--fail-on clock`.
+ * Excuses a late recovery or late convergence that a clock fault has caused. When a wall clock is set back, a timer
+ * that reads it waits that much longer, and a store may accept that by design.
+ *
+ * To find the cause, run.ts repeats the run without its clock faults. This is the control run. The delay fails the
+ * original run only if the control run is late too, or if the user has passed `--fail-on clock`.
  */
 import type { HistoryEvent } from 'knossos-ts';
 import { traitsOf } from '../../../core/environment-traits.ts';
@@ -20,7 +22,10 @@ import type { Test } from '../../plan/plan.ts';
 
 type Failures = Pick<RunReport, 'models' | 'findings'>;
 
-/** The findings that say only that something did not happen in time. */
+/**
+ * Whether a failure only means that a deadline passed: the cluster did not serve again, or its replicas did not agree,
+ * in time.
+ */
 export const isMissedDeadline = ({ kind }: { readonly kind: string }): boolean =>
   kind === 'liveness' || kind === 'divergence';
 
@@ -32,7 +37,11 @@ const hasMissedDeadline = (test: Test, marks: readonly MarkEvent[]): boolean =>
   marks.some(({ mark }) => mark.mark === 'finding' && isMissedDeadline(mark)) ||
   (decidesEventual(test) && isUnconverged(marks));
 
-/** A protocol states its assumptions about clocks instead, and real nodes cannot repeat a run. */
+/**
+ * Whether the run must be repeated without its clock faults, to see whether they caused a missed deadline. Only
+ * simulated stores and node programs are repeated. A protocol, such as the built-in Raft, declares the clock error that
+ * it tolerates instead, and a run on real nodes cannot be repeated exactly.
+ */
 export const needsClockControl = (test: Test, marks: readonly MarkEvent[]): boolean =>
   capabilitiesOf(test.system).isSupervised &&
   traitsOf(test.plan.environment).hasVirtualTime &&
@@ -57,7 +66,10 @@ export function observeControl(control: {
   return { kind: 'clock-control', outcome, headline: evidence === undefined ? headline : `${headline} ${evidence}` };
 }
 
-/** Names the largest step backward. Healing a step forward is one too, which the list of faults does not show. */
+/**
+ * Describes the largest backward jump of a clock. A clock also jumps back when harness undoes a forward jump, which the
+ * report's list of faults does not show.
+ */
 function describeStepBack(faults: readonly LoggedFault[]): readonly string[] {
   const steps = faults.flatMap(({ begin: { fault }, begunAt, endedAt }) => {
     if (fault.kind !== 'clock' || fault.skew.type !== 'bump') return [];
@@ -74,11 +86,16 @@ function describeStepBack(faults: readonly LoggedFault[]): readonly string[] {
 }
 
 export interface ClockDelays extends Failures {
-  /** The outcome of the control run. Set only if a failure was excused. */
+  /** The outcome of the second run, without clock faults. Set only if that run has excused a failure. */
   readonly control?: ControlOutcome;
-  /** The stalls and divergences that were blamed on a clock fault. The report shows them as notices instead of failures. */
+  /**
+   * The stalls and divergences that were blamed on a clock fault. The report shows them as notices instead of failures.
+   */
   readonly evidence?: Pick<NoticeFacts, 'clockDelays' | 'hasJudgedReplicas'>;
-  /** What the clocks did, if the failure counts. */
+  /**
+   * Sentences on the largest backward jump of a clock and on the run without clock faults. Empty if the missed deadline
+   * was excused.
+   */
   readonly notes: readonly string[];
 }
 

@@ -52,10 +52,11 @@ export function judgeCorruption(
       notes: [],
     };
   }
-  // A node whose files were corrupted may crash. Tolerate that even if the corruption is unconfirmed, because a file may
-  // still have changed. An unconfirmed fault makes the run inconclusive, so this cannot cause a false pass.
-  // There are two exceptions: a failed assertion, and an exit that exits.ts has blamed on the corruption. After a
-  // corruption, these are in `findings` only if the user has asked for them with `--fail-on`.
+  // A node whose files were corrupted may crash. Tolerate that even if the corruption is unconfirmed, because a file
+  // may still have changed. An unconfirmed fault makes the run inconclusive, so this cannot cause a false pass.
+  //
+  // Do not excuse a failed assertion, or an exit that exits.ts has already attributed to the corruption. Both are
+  // tolerated by default, so they reach this point only if the user wants them to fail the run (`--fail-on`).
   const isExcused = ({ kind, node, at, exit }: FindingReport): boolean =>
     kind !== 'assertion' &&
     exit?.circumstances.includes('corruption') !== true &&

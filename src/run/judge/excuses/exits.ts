@@ -1,4 +1,7 @@
-/** Collects the exits of a run's nodes, and adds the circumstances that only the history and the plan show. */
+/**
+ * Decides which exits of a node's process fail the run. That depends on what happened before the exit. For example, a
+ * node may exit after harness has corrupted its files.
+ */
 import { type ExitMeaning, judgeExit, mainCircumstance, withCircumstances } from '../../../core/observed/exits.ts';
 import { pluralize } from '../../../core/format.ts';
 import { groupBy } from '../../../core/group-by.ts';
@@ -26,9 +29,11 @@ export interface JudgedExits {
 }
 
 /**
- * Judges the exits among `findings`, and those that were recorded as observations because the node was restarted.
- * `unstarted` has the findings about nodes that never started again, and `down` those about nodes that were allowed
- * to stay down.
+ * Sorts the exits of a run's nodes into those that fail the run and those that are only reported. The exits come from
+ * `findings` and, for nodes that were restarted after their exit, from the history.
+ *
+ * - `down`: the failures of nodes that were allowed to stay down, for example after a disk error.
+ * - `unstarted`: the failures of nodes that never started again. Their failed starts are not reported a second time.
  */
 export function judgeExits(
   test: Test,
@@ -39,7 +44,8 @@ export function judgeExits(
   const restarted = ofKind(observationsIn(run.marks), 'exit')
     .filter((one) => !unstarted.some((finding) => isAttemptOf(finding, one)))
     .map((one) => withLostData(test, run, withoutShutdown(test, one)));
-  // A node that may stay down should refuse to start. If it crashes instead, that is an excused exit too.
+  // A node that is allowed to stay down, for example after a disk error, should refuse to start in an orderly way. If
+  // it dies of a memory error or a failed assertion instead, report that as an exit that is tolerated by default.
   const crashed = down.flatMap(({ node, at, text, exit }): readonly ExitEvent[] =>
     exit?.kind === 'memory-error' || exit?.kind === 'assertion'
       ? [{ kind: 'exit', node, at, text, exit: withCircumstances(exit, 'lost-data') }]
@@ -53,7 +59,7 @@ export function judgeExits(
     findings: all.toSorted((one, other) => one.at - other.at),
     excusedExits: select('excused'),
     exitNotes: [
-      // An exit after a thread stall already has a warning.
+      // Skip an exit that followed the pause of one of the node's threads, because a separate warning reports it.
       ...summarize(select('excused').filter(({ exit }) => !exit.circumstances.includes('thread-stall'))).map(
         (text) => `${text} ${adviseOn('crash')}`,
       ),
@@ -75,13 +81,20 @@ function withoutShutdown(test: Test, one: ExitEvent): ExitEvent {
   return { ...one, exit: { ...one.exit, circumstances: one.exit.circumstances.filter((name) => name !== 'shutdown') } };
 }
 
-/** A corruption counts even if it was not confirmed, because a file may still have changed. */
+/**
+ * Tags an exit with `corruption` if harness had tried to corrupt the node's files before. An unconfirmed attempt counts
+ * too, because a file may still have changed.
+ */
 const withCorruption = ({ faults }: Run, one: ExitEvent): ExitEvent =>
   corruptedIn(faults.filter(({ begunAt }) => begunAt <= one.at)).includes(one.node)
     ? { ...one, exit: withCircumstances(one.exit, 'corruption') }
     : one;
 
-/** Excuses a node that has not recovered from a fault which its data need not survive. A rejoining node has no data. */
+/**
+ * Tags an exit with `lost-data`, which excuses it, if the node had not recovered from a fault that may damage its data.
+ * An example is a power loss in a store that only guarantees to survive a kill. A node that is rejoining the cluster
+ * gets no such tag, because it starts without data.
+ */
 function withLostData(test: Test, { faults, operations }: Run, one: ExitEvent): ExitEvent {
   const { node, at, exit } = one;
   if (judgeExit(exit) !== 'fails' || exit.circumstances.includes('rejoin')) return one;
@@ -96,7 +109,10 @@ function withLostData(test: Test, { faults, operations }: Run, one: ExitEvent): 
   return why === null ? one : { ...one, exit: withCircumstances(exit, 'lost-data') };
 }
 
-/** Describes the first exit of each kind and circumstance, and counts the others. */
+/**
+ * Groups similar exits, such as all memory errors after a disk error. Describes the first exit of each group, and
+ * counts the others.
+ */
 const summarize = (exits: readonly ExitEvent[]): readonly string[] =>
   Array.from(groupBy(exits, ({ exit }) => `${exit.kind} ${mainCircumstance(exit)}`).values(), ([first, ...others]) => {
     const nodes = [...new Set(others.map(({ node }) => node))].join(', ');

@@ -1,4 +1,7 @@
-/** Applies the table of notices (src/report/notices.ts) to a run. */
+/**
+ * Finds the notices of a run. A notice is an event that may show a bug but does not fail the run by default, such as a
+ * crash after a disk error, or a limit on what the run has tested. src/report/notices.ts lists all kinds.
+ */
 import { formatCount } from '../../../core/format.ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { nodeId } from '../../../core/ids.ts';
@@ -20,7 +23,10 @@ import { observationsIn, warningsIn } from '../../history/marks.ts';
 import type { Test } from '../../plan/plan.ts';
 import { exceedsSurvival } from '../../plan/survival.ts';
 
-/** Adds the run's history and the nodes' warnings to the failures that the judge has set aside. */
+/**
+ * Collects the input for `findNotices`: the tolerated failures that the caller passes in, such as a crash after a disk
+ * error, together with the run's history and the warnings about its nodes.
+ */
 export function gatherEvidence(
   test: Test,
   { operations, marks, faults }: HistoryFacts,
@@ -33,7 +39,8 @@ export function gatherEvidence(
 ): NoticeFacts {
   const observations = observationsIn(marks);
   const allExits = ofKind(observations, 'exit');
-  // A node whose data need not survive its earlier crashes may have lost its term too. Its own exit counts as a kill.
+  // A warning based on a node's status, such as a term that went backward, is no bug if the store is allowed to lose
+  // data in the crashes that came before. For this purpose, treat a node that exited by itself as killed.
   const mayHaveLostTerm = ({ isFromStatus, at, nodes }: NodeWarning): boolean =>
     isFromStatus === true &&
     test.system.kind === 'store' &&
@@ -64,16 +71,19 @@ export function gatherEvidence(
 const isFailedOn = ({ plan }: Test, { kind }: Notice): boolean =>
   plan.failOn?.some((name) => name === noticeKinds[kind].failOn) === true;
 
-/** Returns the findings that `--fail-on` makes of notices. */
+/** Turns the tolerated events that the user has named with `--fail-on`, such as `crash`, into failures of the run. */
 export const failOnNotices = (test: Test, evidence: NoticeFacts): readonly FindingReport[] =>
   findNotices(evidence)
     .filter((notice) => isFailedOn(test, notice))
     .map(({ kind, node = '', at = 0, text }) => ({ kind: kind === 'crash' ? 'exit' : kind, node, at, text }));
 
-/** The most sightings that the note on one kind of notice shows. */
+/** If the same kind of event happened many times, the report quotes only this many occurrences. */
 const maxShown = 3;
 
-/** Turns the notices that did not fail the run into notes and fields of its report. */
+/**
+ * Describes the events that may show a bug but did not fail the run, such as a crash after a disk error, and the limits
+ * of what the run has tested. Returns them as sentences (`notes`) and as data for the report.
+ */
 export function discloseNotices(
   test: Test,
   evidence: NoticeFacts,

@@ -14,7 +14,7 @@ export interface AfterRefusals {
   readonly findings: readonly FindingReport[];
   /** The refused calls, such as `splice`. Set only if a failure was excused. */
   readonly refusedCalls?: readonly string[];
-  /** Whole sentences on the refusals and the excused failures. */
+  /** Sentences for the report that describe each refused system call, and the failures that were not counted. */
   readonly notes: readonly string[];
 }
 
@@ -41,7 +41,10 @@ export function excuseAfterRefusals(
   };
 }
 
-/** Returns the enforced models that are violated, except for those that were already violated before `time`. */
+/**
+ * Returns the violated consistency models that would fail the run. Leaves out a model if its violation is known to have
+ * happened before `time`.
+ */
 export function violatedSince(models: readonly ModelReport[], time: number): readonly ModelReport[] {
   const isEarlier = ({ model, impliedBy = model }: ModelReport): boolean =>
     models.some((one) => one.model === impliedBy && isViolatedBefore(one, time));

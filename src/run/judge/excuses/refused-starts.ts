@@ -29,8 +29,9 @@ const excuseTexts = {
 type DownReason = keyof typeof excuseTexts;
 
 /**
- * Whether `--fail-on down` overrides `why`, a node's excuse for staying down. The flag never overrides the excuse for
- * an interrupted first start. A sweep follows the same rule.
+ * Whether `--fail-on down` fails the run although the node had a valid reason (`why`) to stay down, such as a disk
+ * error. Even with that flag, a node may stay down if a fault interrupted its very first start. `harness sweep` follows
+ * the same rule.
  */
 export const failsOnDown = ({ plan }: Test, why: DownReason): boolean =>
   plan.failOn?.includes('down') === true && why !== 'first-start';
@@ -56,8 +57,8 @@ export function excuseRefusedStarts(
     const healed = faults.filter(({ active }) => active.to <= at);
     const why = (one: string, early = startFaults, later = healed): DownReason | null =>
       whyMayStayDown(test, [...early, ...listLastingFaults(later, at)], one);
-    // A fault during a node's first start excuses a stall only if that node also has a finding, such as an exit. A node
-    // without a finding has recovered from the fault.
+    // A fault during a node's first start excuses a stall of the cluster only if that node failed too, for example by
+    // exiting. Otherwise the node has recovered from the fault, and cannot be the cause.
     const explainsStall = (one: string): boolean =>
       why(one) !== 'first-start' || recorded.some((it) => it.node === one);
     if (kind === 'liveness') return test.plan.nodes.filter(explainsStall).flatMap((one) => why(one) ?? [])[0] ?? null;
@@ -73,8 +74,8 @@ export function excuseRefusedStarts(
     const since = healed.filter(({ active }) => active.to >= last.invokedAt);
     return why(node, [], since);
   };
-  // A node that refused a newer data format does not count as staying down if the run upgrades it. The node must work
-  // again after that upgrade.
+  // A node on an old version may exit because it cannot read the data of an upgraded peer. If the run upgrades that
+  // node too, it does not count as staying down: it must work again after its upgrade.
   const staysDown = ({ node }: FindingReport, why: DownReason): boolean =>
     node !== '' && (why !== 'newer-format' || findUpgrade(faults, node) === undefined);
   const excuses = recorded.map((finding) => {

@@ -36,7 +36,7 @@ import { valueId } from '../../facts/value-id.ts';
 export interface CheckBudget {
   readonly milliseconds: number;
   readonly bytes: number;
-  /** Number of extra threads. Batches pass 0, because they already use every CPU. */
+  /** The number of extra threads. A search over many seeds passes 0, because its runs already use every CPU. */
   readonly workers?: number;
 }
 
@@ -86,7 +86,7 @@ export async function checkModels(
   return found;
 }
 
-/** Returns the field `RunReport.dataType`. */
+/** Returns the report's `dataType`: the data type, such as `cas-register`, that the history is checked against. */
 export function reportDataType(workload: Workload): { readonly dataType?: DataTypeName } {
   const name = keyType(workload) ?? dataTypeOf(workload, 'strict-serializable') ?? '';
   return isDataType(name) ? { dataType: name } : {};

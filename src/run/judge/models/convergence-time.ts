@@ -8,7 +8,10 @@ import { agreementLimit, decidesEventual, finalReadsBound } from '../../plan/con
 import type { Test } from '../../plan/plan.ts';
 import { isRealStore } from '../../plan/recovery.ts';
 
-/** A run waits for convergence while it repeats its final reads, or while it compares the replicas with `peek`. */
+/**
+ * The two phases in which a run waits for its replicas to converge. In `final`, the clients repeat their last reads. In
+ * `converge`, harness reads each node's local values and compares them.
+ */
 type WaitingPhase = 'final' | 'converge';
 
 /** Returns the length of the phase in nanoseconds, or undefined if the run did not finish it. */
@@ -20,17 +23,22 @@ function measurePhase(marks: readonly MarkEvent[], phase: WaitingPhase): number 
   return start && next && next.at - start.at;
 }
 
-/** A phase may seem this much shorter than its deadline, because a real clock advances before the mark is written. */
+/**
+ * A phase that ran until its deadline may seem this much shorter in the history, because a real clock keeps advancing
+ * before the start of the phase is recorded.
+ */
 const clockTolerance = seconds(0.05);
 
 /**
- * Explains why replicas that differ prove nothing, if the run waited for less than they may take. That happens when a
- * saved run is checked against another claim, or was recorded by a version of harness with a shorter wait.
+ * Returns an explanation if the run waited for less time than its replicas are allowed to take to converge. Replicas
+ * that still differ then prove nothing. This happens when a saved run is checked with another `--claim`, or was
+ * recorded by a version of harness with a shorter wait.
  */
 export function excuseShortWait(test: Test, marks: readonly MarkEvent[], phase: WaitingPhase): string | undefined {
   const waited = measurePhase(marks, phase);
   if (waited === undefined || !(decidesEventual(test) || isRealStore(test))) return undefined;
-  // Final reads that end before their default timeout have shown every update, or had a shorter bound.
+  // If the final reads stopped before their default timeout, the wait was long enough: either they had seen every
+  // update, or the system had to converge in less time than that default.
   if (phase === 'final' && waited < defaultSettleTimeout) return undefined;
   const keys = new Set(marks.flatMap(({ mark }) => (mark.mark === 'peek' ? Object.keys(mark.values) : [])));
   const bound = phase === 'final' ? (finalReadsBound(test) ?? 0) : agreementLimit(test, keys.size);
@@ -38,7 +46,10 @@ export function excuseShortWait(test: Test, marks: readonly MarkEvent[], phase: 
   return `the run waited only ${formatElapsed(waited)} for the replicas, which may take ${formatElapsed(bound)} to converge; to wait that long, test again with --claim eventual`;
 }
 
-/** Says how long the run waited and how to allow more, if it failed after its wait for convergence had run out. */
+/**
+ * Returns a remark for a run that failed because its replicas had not converged by the deadline. The remark says how
+ * long harness waited, and how to wait longer.
+ */
 export function describeWait(
   test: Test,
   marks: readonly MarkEvent[],
@@ -55,7 +66,8 @@ export function describeWait(
     phase === 'final'
       ? waited >= (finalReadsBound(test) ?? defaultSettleTimeout)
       : marks.some(({ mark }) => mark.mark === 'unconverged');
-  // More time would hardly help a node that waits on a half-open connection, which has a note of its own.
+  // Do not advise a longer wait if a node had a half-open TCP connection. More time would hardly help that node, and
+  // the report mentions the connection separately.
   if (!hasRunOut || marks.some(({ mark }) => mark.mark === 'observation' && mark.observation.kind === 'half-open'))
     return [];
   const field =

@@ -19,8 +19,8 @@ import { type Test, claimsOf } from '../../plan/plan.ts';
 
 export interface CheckLimits extends CheckBudget {
   /**
-   * Check only the claimed models, as batches do. By default, every checkable model is checked, as are staleness and
-   * convergence.
+   * Whether to check only the models that the system claims, as a search over many seeds does. By default, harness
+   * checks every model that the workload supports, and also staleness and convergence.
    */
   readonly onlyClaims?: true;
 }
@@ -82,7 +82,10 @@ export async function modelReports(input: ModelInput): Promise<ModelReport[]> {
   });
 }
 
-/** Returns the strongest claimed form of the workload's property. Falls back to `Workload.property`. */
+/**
+ * Returns the workload's own invariant to check. If the workload offers it in several strengths, this is the strongest
+ * one that the system claims. The default is `Workload.property`.
+ */
 export const claimedProperty = (test: Test): Property | undefined =>
   listProperties(test.workload).find(({ name }) => claimsOf(test).some(({ model }) => model === name)) ??
   test.workload.property;

@@ -1,4 +1,4 @@
-/** The result of checking one consistency model, and the memory guard that the checks share. */
+/** The result of checking one consistency model, and an estimate of whether such a check fits in memory. */
 import { getHeapStatistics } from 'node:v8';
 import { HistoryError, type HistoryEvent } from 'knossos-ts';
 import { messageOf } from '../../../core/errors.ts';
@@ -27,7 +27,10 @@ export const refuted = (summary: string, refutation: Refutation): ModelResult =>
   refutation,
 });
 
-/** Returns the result of a check that threw. @throws HistoryError if the history is at fault. */
+/**
+ * Turns an exception from a checker into the verdict `unknown`.
+ * @throws HistoryError if the history itself is malformed.
+ */
 export function crashed(error: unknown): ModelResult {
   if (error instanceof HistoryError) throw error;
   return undecided(`the checker failed: ${messageOf(error)}`);

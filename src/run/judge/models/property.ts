@@ -1,4 +1,7 @@
-/** Checks the guarantees that a workload judges itself: its own property, and convergence of its final reads. */
+/**
+ * Runs the checks that a workload provides itself: its own invariant, such as `data-integrity` in the workload
+ * `commands`, and the check that its final reads have converged.
+ */
 import type { Operation } from 'knossos-ts';
 import {
   type Property,
@@ -11,8 +14,9 @@ import type { RunReport } from '../../../report/run-report.ts';
 import { type ModelResult, noKeys, undecided } from './model-result.ts';
 
 /**
- * `finalFrom` is the history index at which the final reads started, or null if they did not start or finish.
- * `fellBehind` means that the machine was too slow for the run, so a late update is not the system's fault.
+ * Checks the workload's own invariant, if it has one. `finalFrom` is the history index at which the final reads
+ * started, or null if they did not start or finish. `fellBehind` means that the machine was too slow for the run, so a
+ * late update is not the system's fault.
  */
 export function checkProperty(
   { property }: { readonly property?: Property | undefined },
@@ -64,7 +68,8 @@ export function checkSettlement(
   if (!isComplete) return { eventual: undecided('the run ended before the final reads finished') };
   const { valid, summary } = workload.settlement(operations, finalFrom);
   if (valid !== false) return { eventual: { valid, summary, keys: noKeys, counterexamples: [] } };
-  // A violation that remains if no read counts as final, such as an invented value, does not depend on the wait.
+  // Check again without treating any read as final. A violation that remains, such as a read of a value that was never
+  // written, counts even if the run did not wait long enough for the replicas.
   if (excuse !== undefined && workload.settlement(operations, Infinity).valid !== false)
     return { eventual: undecided(`${summary}, but ${excuse}`) };
   const refutation = { sentence: `${summary}.`, operations: [], cycle: [], verified: false };

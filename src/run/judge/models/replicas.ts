@@ -32,7 +32,7 @@ import { GroupHistory } from '../../facts/group-history.ts';
 interface Replicas {
   readonly report: ConvergenceReport;
   readonly found: ModelResult;
-  /** The writes that `report.lost` counts. */
+  /** The acknowledged writes that were lost. `report.lost` is their number. */
   readonly lost: readonly Operation[];
   /** The last value that each node reported for the divergent key. Empty if the replicas agree. */
   readonly divergent: readonly Peek[];
@@ -44,8 +44,8 @@ interface Replicas {
 }
 
 /**
- * Checks whether the replicas converged. Returns null if their final values were never read. Ignores the nodes that did not
- * respond the last time the replicas were read.
+ * Checks whether the replicas converged. Returns null if their final values were never read. Ignores the nodes that did
+ * not respond the last time the replicas were read.
  *
  * - `isComplete`: the run was not cut short, so the replicas had time to converge.
  * - `onlyCompare`: compare the replicas only with each other, because they do not store the written values verbatim.
@@ -130,7 +130,10 @@ export function checkReplicaCoverage(
   return [{ name: 'replicas compared', met: keys > 0, text }];
 }
 
-/** Returns the keys that must exist at the end: a write was acknowledged, and no operation may have written null. */
+/**
+ * Returns the keys that must exist at the end of the run. These have an acknowledged write, and no operation may have
+ * set them to null.
+ */
 export function findKeptKeys(operations: readonly Operation[], onlyRegisters = true): readonly string[] {
   const written = new Set<Value>();
   const cleared = new Set<Value>();
@@ -163,7 +166,10 @@ function countCompared(finals: readonly object[], keys: number): number | null {
   return [...groupBy(held, (key) => key).values()].filter(({ length }) => length > 1).length;
 }
 
-/** The budget for computing Delta-atomicity, which runs many linearizability checks. */
+/**
+ * The budget for computing Delta-atomicity: how much earlier the reads would have to start for the history to be
+ * linearizable. Finding that time takes many linearizability checks.
+ */
 export interface DeltaLimits {
   /** Whether the run is already known to be linearizable, in which case no check is needed. */
   readonly isLinearizable: boolean;

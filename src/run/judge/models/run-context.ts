@@ -29,8 +29,8 @@ export function describeRun(
 }
 
 /**
- * Returns the nodes that were restarted because of a fault. These are the targets of a kill, or the nodes on which a disk
- * fault has hit a call, such as an fsync. A disk fault during a node's first start does not count.
+ * Returns the nodes that were restarted because of a fault. These are the targets of a kill, or the nodes on which a
+ * disk fault has hit a call, such as an fsync. A disk fault during a node's first start does not count.
  */
 function listRestarted({ begin: { fault }, proof, effects }: LoggedFault): readonly string[] {
   if (!proof.held) return [];

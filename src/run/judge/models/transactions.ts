@@ -45,7 +45,10 @@ export function checkTransactionModels(
   }
 }
 
-/** Unwraps the result of a committed transaction to its list of parts, the format that other tools record. */
+/**
+ * Replaces a committed transaction's result, `{ parts: [...] }`, with the plain list of its reads and writes. Other
+ * tools record transactions in that format.
+ */
 function withPlainResult(event: HistoryEvent): HistoryEvent {
   const { f, type, value } = event;
   if (f !== 'txn' || type !== 'ok' || value === null || typeof value !== 'object' || !('parts' in value)) return event;

@@ -33,7 +33,7 @@ export const toOutcome = ({ reasons, ...verdict }: Verdict): RunOutcome => ({
   reasons: reasons.map(describeReason),
 });
 
-/** Something that does not affect the verdict. A string is a remark without advice. */
+/** A remark that is shown with the verdict, but does not change it. A plain string is a remark without advice. */
 export type Note = string | Statement | VerdictReason;
 
 const toReason = (note: Note): VerdictReason =>
@@ -67,7 +67,10 @@ export interface OutcomeInput {
    * The system calls that the simulation refused before a failure. Such a failure does not count against the system.
    */
   readonly refusedCalls?: readonly string[] | undefined;
-  /** The outcome of the run without clock faults, if it has excused a missed deadline. */
+  /**
+   * The outcome of a second run with the same seed but without clock faults. Set only if that run showed that a clock
+   * fault was the reason why this run recovered too slowly.
+   */
   readonly clockControl?: ControlOutcome | undefined;
   readonly refusedToStart?: readonly string[];
   /** Whether a node in `refusedToStart` has never completed a start. Such a run cannot pass. */
@@ -83,7 +86,10 @@ export interface Highlights {
   readonly anomaly?: string | undefined;
   /** Whether the worst incident is part of a split brain. */
   readonly isSplitBrain?: boolean;
-  /** Whether the worst incident is a finding, such as a crash, even if the run also violated a claim. */
+  /**
+   * Whether the most serious failure is a finding, such as a crash. If the run also violated a consistency model, the
+   * headline then names the finding first.
+   */
   readonly isFindingWorse?: boolean;
   /** Set if the store lost every key at once, or every key of this replication group. */
   readonly wiped?: { readonly group?: string } | undefined;
@@ -135,7 +141,10 @@ function describeFailure(input: OutcomeInput, highlights: Highlights): string {
   ].join(' ');
 }
 
-/** Decides the outcome. A failure has no headline yet, because that depends on its explanation. */
+/**
+ * Decides the outcome. For a failed run, the caller adds the headline, because it needs details such as the name of the
+ * anomaly.
+ */
 function decide(input: OutcomeInput): Verdict | Omit<Verdict, 'headline'> {
   const { subject, models, findings, coverage, decidable, refusedCalls } = input;
   const judged = models.filter((model) => model.judged);
@@ -145,12 +154,13 @@ function decide(input: OutcomeInput): Verdict | Omit<Verdict, 'headline'> {
   );
   const notes = input.notes.map(toReason);
   const reasons = [...groupFindings(findings).map(toFindingReason), ...unmet, ...notes];
-  // If the run has failed, do not advise raising `--set rounds`. A run stops at its failure, so more rounds change nothing.
+  // If the run has failed, do not advise raising `--set rounds`. A run stops at its failure, so more rounds change
+  // nothing.
   const ofFailure = reasons.filter((reason) => !('advice' in reason && reason.advice?.includes(moreRounds)));
   if (listViolated(models).length > 0) return { kind: 'violated', exitCode: 1, reasons: ofFailure };
   if (findings.length > 0) return { kind: 'finding', exitCode: 1, reasons: ofFailure };
-  // Report this as undecided, not as inconclusive. A batch tolerates some inconclusive seeds, but names every undecided
-  // seed.
+  // The simulation ran out of memory. Report the run as undecided, not as inconclusive: a search over many seeds
+  // tolerates a few inconclusive runs, but names every undecided one.
   if (coverage.some(({ name }) => name === memoryItem)) {
     const headline = `Undecided: ${midSentence(subject)} needed more memory than the simulation has.`;
     return { kind: 'unknown', exitCode: 2, headline, reasons: unmet };
@@ -182,25 +192,26 @@ function isLateRecovery(gap: VerdictReason): boolean {
 }
 
 /**
- * Returns the verdict of a run that recovered too slowly after a clock fault. For example, setting a clock back can delay
- * an election. Harness has made a control run with the same seed but without clock faults, which recovered in time. The
- * slow recovery is therefore no failure. The verdict is a pass only if the control run also passed all other checks.
+ * Returns the verdict of a run that recovered too slowly after a clock fault. For example, setting a clock back can
+ * delay an election. Harness has made a control run with the same seed but without clock faults, which recovered in
+ * time. The slow recovery is therefore no failure. The verdict is a pass only if the control run also passed all other
+ * checks.
  */
 function judgeClockDelay(
   { subject, clockControl, checks }: OutcomeInput,
   gaps: readonly VerdictReason[],
   notes: readonly VerdictReason[],
 ): Verdict {
-  // The control run failed, which suggests a bug, but harness has not saved that run and cannot show it. Report `unknown`,
-  // because that keeps a whole search from passing. A search can still pass with a few inconclusive runs.
+  // The control run failed, which suggests a bug, but harness has not saved that run and cannot show it. Report
+  // `unknown`, because that keeps a whole search from passing. A search can still pass with a few inconclusive runs.
   if (clockControl === 'failed') {
     const headline = `Undecided: ${midSentence(subject)} failed in a control run without clock faults. To save such a failure, search without the clock nemesis.`;
     return { kind: 'unknown', exitCode: 2, headline, reasons: notes };
   }
   const delay = 'did not recover in time after a clock fault';
   if (clockControl !== 'passed') return inconclusive(`${midSentence(subject)} ${delay}.`, notes);
-  // A passing control run excuses only the slow recovery. This run must still meet its other coverage requirements, such
-  // as successful final reads.
+  // A passing control run excuses only the slow recovery. This run must still meet its other coverage requirements,
+  // such as successful final reads.
   const others = gaps.filter((gap) => !isLateRecovery(gap));
   if (others.length > 0) return inconclusive(`${midSentence(subject)} ${delay}.`, [...gaps, ...notes]);
   const headline = `${subject} ${delay}, but passed its other checks. A run without clock faults passed too.`;
@@ -236,8 +247,8 @@ function judgeCoverage(
 const itemOf = (gap: VerdictReason): string => (gap.kind === 'coverage' ? gap.name : '');
 
 /**
- * Adds `unserving`, the nodes that did not serve, as a reason for the verdict. Drops the coverage gaps caused by failed
- * calls to those nodes. The coverage section of the report still lists the dropped gaps.
+ * Adds `unserving`, the nodes that had stopped serving, to the reasons why a run is inconclusive. Drops the reasons
+ * that merely follow from that, such as failed final reads. The coverage section of the report still lists them.
  */
 function withUnserving(gaps: readonly VerdictReason[], unserving: UnservingNodes): readonly VerdictReason[] {
   const deadlines = gaps.filter((gap) => itemOf(gap) === 'every phase');

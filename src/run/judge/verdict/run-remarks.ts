@@ -59,7 +59,7 @@ function describeMissingVariants(test: Test, faults: FaultCoverageInput['faults'
 const adaptAdvice = (test: Test, remarks: readonly Statement[]): readonly Note[] =>
   remarks.map((remark) => loadOf(test).adaptAdvice(remark));
 
-/** Returns the remarks on a run. They do not affect the verdict. */
+/** Returns the remarks that are shown with a run's verdict, such as "Failover was not tested". */
 export function collectNotes(
   { test, torn, imported }: Recording,
   injected: FaultCoverageInput,

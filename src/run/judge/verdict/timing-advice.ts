@@ -108,7 +108,10 @@ function planWithMajority({ test: { plan }, operations, marks }: Inconclusive): 
   return { ...plan, nemeses: plan.nemeses.flatMap((name) => (name === 'kill' ? ['kill:one', 'kill:minority'] : name)) };
 }
 
-/** A slow recovery can leave `recoveryItems` unmet. A short run can leave `lengthItems` unmet. */
+/**
+ * The names of the coverage requirements that more time may help to meet. `recoveryItems` may be unmet because the
+ * store recovered slowly, and `lengthItems` because the run was too short.
+ */
 const recoveryItems = ['every phase', finalReadsItem, 'kept serving', 'served during faults'];
 const lengthItems = ['faults happened', 'targets hit', 'cas swapped', 'reads observed writes', 'writes during shifts'];
 

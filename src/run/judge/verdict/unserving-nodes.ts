@@ -37,9 +37,9 @@ export async function findUnservingNodes(
   if (lacks('whole run') || (silent.length === 0 && !lacks('served after healing'))) return null;
   const home = ({ process }: Operation): string => homeOf(processId(process), plan.nodes);
   const lastServed = (node: string): Operation | undefined => {
-    // A call normally counts as served by the client's home node, even if that node redirected the call. But a node
-    // that did not answer inspections cannot have redirected a call in the final phase: the client must have bypassed
-    // the node. In that case, count only the calls that the node answered itself.
+    // Each client first contacts a fixed node, its home node. A successful call normally counts for that node, even if
+    // the node redirected the call. But a node that did not answer status requests cannot have redirected one of the
+    // final reads: the client must have bypassed it. In that case, count only the calls that the node answered itself.
     const last = operations.findLast((one) => one.type === 'ok' && (one.node === node || home(one) === node));
     const isBypassed = silent.includes(nodeId(node)) && (last?.called ?? -1) > finalFrom;
     return isBypassed ? operations.findLast((one) => one.type === 'ok' && one.node === node) : last;
