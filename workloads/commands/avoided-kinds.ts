@@ -12,9 +12,9 @@ export const isAvoided = (syntax: CommandSyntax, avoided: readonly string[], com
   avoided.length > 0 && listKindsIn(syntax, command).some((kind) => avoided.includes(kind));
 
 /**
- * Returns an error if a name in `--set avoid` is not in `kinds`, for example because it is misspelled. If `kinds` is empty,
- * every name is accepted. Iterating over `kinds` may generate random commands, so the loop stops once it has found all
- * names.
+ * Returns an error if a name in `--set avoid` is not in `kinds`, for example because it is misspelled. If `kinds` is
+ * empty, every name is accepted. Iterating over `kinds` may generate random commands, so the loop stops once it has
+ * found all names.
  */
 export function checkAvoided(avoided: readonly string[], kinds: Iterable<string>): Error | undefined {
   if (avoided.length === 0) return undefined;

@@ -60,8 +60,8 @@ export function describeDivergence(difference: QuietPoint['differences'][number]
 }
 
 /**
- * Names a difference by the object's type, as in `list items` or `missing list`. The key itself is left out, so that the
- * same bug gets the same name in every run.
+ * Names a difference by the object's type, as in `list items` or `missing list`. The key itself is left out, so that
+ * the same bug gets the same name in every run.
  */
 const nameFacet = ({ type = 'object', facet, values }: Difference): string =>
   facet === undefined ? `${values[1] === null ? 'missing' : 'extra'} ${type}` : `${type} ${facet}`;

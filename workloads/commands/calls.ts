@@ -22,7 +22,8 @@ export type Steps<Result = void> = Generator<Call | Duration, Result, Outcome>;
 
 /**
  * The timeout for dumping the empty store, before the first command. It is short, because an empty store has nothing to
- * replicate. If its dumps keep changing, the store's `dump` hook is probably wrong, and the user should learn that soon.
+ * replicate. If its dumps keep changing, the store's `dump` hook is probably wrong, and the user should learn that
+ * soon.
  */
 const maxFirstWait = seconds(15);
 
@@ -30,8 +31,8 @@ const maxFirstWait = seconds(15);
 export const retries: { readonly attempts: number; readonly pause: Duration } = { attempts: 20, pause: seconds(0.5) };
 
 /**
- * If the data changes without a command, the client watches the idle store by dumping it repeatedly. Further changes point
- * to another writer, such as a background job, and not to a bug. All values are in seconds.
+ * If the data changes without a command, the client watches the idle store by dumping it repeatedly. Further changes
+ * point to another writer, such as a background job, and not to a bug. All values are in seconds.
  *
  * - `short`: how long to watch if the change affects only keys or tables that the run's random commands have used.
  *   Another writer is unlikely to use those.
@@ -40,14 +41,16 @@ export const retries: { readonly attempts: number; readonly pause: Duration } = 
  */
 const idleWatch = { short: 7, long: 63, maxPause: 16 };
 
-/** After this many changes without a command or a fault, the checker blames another writer, such as a background job. */
+/**
+ * After this many changes without a command or a fault, the checker blames another writer, such as a background job.
+ */
 export const minIdleChanges = 2;
 
 const dumpCall = (value: DumpRequest): Call => ({ f: readDump, key: noKey, value });
 
 /**
- * Whether all nodes gave equal, stable dumps, so that the run can go on. If a node gave no dump or the replicas differ,
- * going on is pointless: every later attempt to dump them would time out too.
+ * Whether all nodes returned the same data and that data has stopped changing, so that the run can go on. If a node
+ * returned nothing or the replicas differ, going on is pointless: every later dump would time out too.
  */
 export function isUsable(outcome: Outcome): boolean {
   if (outcome.type !== 'ok') return false;
@@ -65,9 +68,11 @@ export function hasInternalError(outcome: Outcome): boolean {
 }
 
 export class Calls {
-  /** The names of the objects in the latest dump. */
+  /** The names of the keys or tables in the latest dump. */
   names: readonly string[] = [];
-  /** The latest result of the store's optional `inspect` hook. It is an input for generating the next random command. */
+  /**
+   * The latest result of the store's optional `inspect` hook. It is an input for generating the next random command.
+   */
   inspected: Json = null;
   hasReplicas = false;
   /** Whether no command has been sent since the latest dump. */
@@ -98,8 +103,8 @@ export class Calls {
   *send(command: Json): Steps<Outcome> {
     const outcome = yield { f: runCommand, key: noKey, value: command };
     this.isAfterDump = false;
-    // `#sent` identifies the tables that a background job is unlikely to write to (see `idleWatch`). Leave out the commands
-    // of `--set file`, because they use the user's real tables, which may well have background jobs.
+    // `#sent` identifies the tables that a background job is unlikely to write to (see `idleWatch`). Leave out the
+    // commands of `--set file`, because they use the user's real tables, which may well have background jobs.
     if (!isFileCommand(command)) this.#sent.push(command);
     if (outcome.type === 'ok' && outcome.unrecorded !== undefined) this.inspected = outcome.unrecorded;
     return outcome;
@@ -122,16 +127,17 @@ export class Calls {
     this.names = Object.keys(digests);
     this.hasReplicas = groups > 0;
     if (!isUsable(outcome)) return false;
-    // Changed data is not always a violation, so ask the checker. A fault or an unanswered command may explain the change.
+    // Changed data is not always a violation, so ask the checker. A fault or an unanswered command may explain the
+    // change.
     const isSuspect = changes.length > 0 || Object.values(verified).some((problem) => problem !== null);
     const hasFailed = isSuspect && this.#hasFailed();
     if (changes.length === 0) return !hasFailed;
-    // Watch the idle store for further changes, which would reveal another writer, such as a background job. If `end` is
-    // `deadline`, there is no need: the data has already stayed the same for a long time.
+    // Watch the idle store for further changes, which would reveal another writer, such as a background job. Skip that
+    // if the dump waited until its deadline, because the data has then already stayed the same for a long time.
     const needsWatch = end !== 'deadline' && (hasFailed || !this.#hasWatched);
     if ((needsWatch && !(yield* this.#watchFor(changes))) || hasFailed) return false;
-    // The run continues past the bugs in `known`, which the search has already found. Such a bug may have damaged the
-    // store, so run the store's integrity check first.
+    // `known` lists the bugs that `harness explore` has already reported, and the run continues past them. Such a bug
+    // may have damaged the store, so run the store's integrity check before sending more commands.
     if (!this.#hasVerify || (this.#request.known ?? []).length === 0) return true;
     return isUsable(yield dumpCall({ ...this.#request, verifies: true })) && !this.#hasFailed();
   }
@@ -144,8 +150,8 @@ export class Calls {
   }
 
   /**
-   * Dumps the idle store for `time` seconds, or longer if its data changes. Returns false if the data keeps changing, or
-   * if the nodes give no equal dumps.
+   * Dumps the idle store for `time` seconds, or longer if its data changes. Returns false if the data keeps changing,
+   * or if the nodes give no equal dumps.
    */
   *#watchIdle(time: number): Steps<boolean> {
     let limit = time;

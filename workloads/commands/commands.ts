@@ -1,6 +1,7 @@
 /**
  * A workload that sends a store's own commands, and needs no model of what they do: while no command is sent, the data
- * must not change, and all replicas must have the same data. `rounds.ts` generates the calls, and `rules.ts` judges them.
+ * must not change, and all replicas must have the same data. `rounds.ts` generates the calls, and `rules.ts` judges
+ * them.
  */
 import { seconds } from '../../src/core/time.ts';
 import type { Workload, WorkloadPlan } from '../../src/generators/workload.ts';
@@ -18,8 +19,9 @@ import { type RoundsPlan, playBurst, playLastQuietPoint, playRounds } from './ro
 import { judgeCommands } from './verdict.ts';
 
 /**
- * The default of `--set deadline`. The data counts as settled once it has not changed for this many seconds. A service
- * needs the most time, because it may keep working long after it has replied.
+ * Returns the default of `--set deadline`: for how many seconds the data must stay the same to count as settled. A
+ * service needs the most time, because it may keep working long after it has replied. A store that reports its
+ * replication position needs the least, because the position shows when the replicas have caught up.
  */
 const settlingTime = ({ isService, hasPosition }: CommandSupport): number => (isService ? 45 : hasPosition ? 0.02 : 1);
 
@@ -99,8 +101,8 @@ function isDumpRequest(value: unknown): boolean {
 }
 
 /**
- * Empty command hooks, with which the workload can be created before a store is chosen. The workload's `forSystem` method
- * later replaces them with the store's own hooks.
+ * Empty command hooks, with which the workload can be created before a store is chosen. The workload's `forSystem`
+ * method later replaces them with the store's own hooks.
  */
 export const noSupport: CommandSupport = {
   syntax: { generator: () => () => null },

@@ -25,15 +25,17 @@ import { type Breach, pointOf } from './rules.ts';
 import { nameHealing } from './steps.ts';
 import { type Suspects, findSuspects } from './suspects.ts';
 
-/** The report of a failure lists all commands if the run has at most this many. Otherwise it lists `maxChosen` of them. */
+/**
+ * The report of a failure lists all commands if the run has at most this many. Otherwise it lists `maxChosen` of them.
+ */
 const maxComplete = 10;
 const maxChosen = 7;
 const maxFaults = 3;
 const maxCommandLength = 2000;
 
 /**
- * Collects the dumps and commands that the report shows for a failure. A run may have two failures: a violation (`breach`),
- * and a finding such as a crash. Returns undefined if it has neither.
+ * Collects the dumps and commands that the report shows for a failure. A run may have two failures: a violation
+ * (`breach`), and a finding such as a crash. Returns undefined if it has neither.
  */
 export function collectEvidence(
   syntax: CommandSyntax,
@@ -98,8 +100,8 @@ function toShown(
 type TimedStep = readonly [at: number, step: EvidenceStep];
 
 /**
- * Builds a timeline, sorted by time, from three sources: the commands, the dumps that show the violation, and the last few
- * faults between the first command and `end`. A fault's healing is listed if it came before `end`.
+ * Builds a timeline, sorted by time, from three sources: the commands, the dumps that show the violation, and the last
+ * few faults between the first command and `end`. A fault's healing is listed if it came before `end`.
  */
 function orderSteps(
   commands: readonly TimedStep[],
@@ -128,8 +130,8 @@ function orderSteps(
 }
 
 /**
- * Lists the differences between the dumps that show a violation. The checker uses only the first few differences, but the
- * report also shows further ones.
+ * Lists the differences between the dumps that show a violation. The checker uses only the first few differences, but
+ * the report also shows further ones.
  */
 function compare(breach: Breach | undefined): Pick<CommandEvidence, 'comparisons' | 'hasMoreDifferences'> {
   if (breach === undefined || !('difference' in breach)) return { comparisons: [] };

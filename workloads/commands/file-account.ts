@@ -30,7 +30,8 @@ const maxListed = 5;
 const commandOf = ({ input }: Operation): FileCommand => input as unknown as FileCommand;
 
 /**
- * Summarizes what became of the commands of `--set file`. Returns undefined if the run has sent random commands instead.
+ * Summarizes what became of the commands of `--set file`. Returns undefined if the run has sent random commands
+ * instead.
  */
 export function accountForFile(
   syntax: CommandSyntax,

@@ -1,9 +1,9 @@
 /**
  * Decides where to split the commands of `--set file` into bursts. A fault follows each burst.
  *
- * If one burst both creates and drops a table, no fault ever tests that table. The file is therefore also split just before
- * a drop. This matters for a migration file whose undo section harness does not recognize: the undo section then runs too,
- * and drops every table that the file has created.
+ * If one burst both creates and drops a table, no fault ever tests that table. The file is therefore also split just
+ * before a drop. This matters for a migration file whose undo section harness does not recognize: the undo section then
+ * runs too, and drops every table that the file has created.
  */
 import type { Random } from '../../src/core/random.ts';
 import type { CommandFile } from '../../src/core/store-commands.ts';
@@ -16,8 +16,8 @@ export interface Lifetime {
 }
 
 /**
- * The maximum number of times that the file is split just before a `DROP`. Each split adds a fault, so without a limit a
- * long folder of migrations could exceed the run's time limit. Beyond this number, each seed picks a random subset.
+ * The maximum number of times that the file is split just before a `DROP`. Each split adds a fault, so without a limit
+ * a long folder of migrations could exceed the run's time limit. Beyond this number, each seed picks a random subset.
  */
 const maxExtraCuts = 40;
 
@@ -47,8 +47,8 @@ export function drawEnds(
   random: Random,
 ): readonly number[] {
   const drawn = random.shuffle(Array.from({ length: count - 1 }, (_, index) => index + 1)).slice(0, rounds - 1);
-  // Split just before a table is dropped, so that a fault occurs while the table still has its rows. The same fault tests
-  // all other tables that exist at that point, so they need no split of their own.
+  // Split just before a table is dropped, so that a fault occurs while the table still has its rows. The same fault
+  // tests all other tables that exist at that point, so they need no split of their own.
   const needed: number[] = [];
   for (const { created, dropped } of lifetimes)
     if (created < dropped && created >= (needed.at(-1) ?? 0)) needed.push(dropped);

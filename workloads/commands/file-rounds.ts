@@ -1,6 +1,7 @@
 /**
- * Generates the rounds that send the user's own commands from `--set file`. No command is sent during a fault. If a
- * `CREATE TABLE` had an unknown outcome, for example, the later commands might lack their table.
+ * Generates the rounds that send the user's own commands from `--set file`. No command is sent during a fault, because
+ * later commands depend on earlier ones. For example, if a fault interrupted a `CREATE TABLE`, every later `INSERT`
+ * into that table might fail.
  */
 import type { Random } from '../../src/core/random.ts';
 import type { CommandFile, CommandSupport, DumpRequest, FileCommand } from '../../src/core/store-commands.ts';
@@ -34,7 +35,8 @@ export function* playFile({ commands, skipped }: CommandFile, plan: FilePlan, ra
       if (!(yield* deliver(calls, value))) return;
       for (const ended of ends) session.delete(ended);
       if (name === undefined) continue;
-      // Delete the entry first, so that `set` moves it to the end. The commands are then resent in the order of last use.
+      // Delete the entry first, so that `set` moves it to the end. The commands are then resent in the order of last
+      // use.
       session.delete(name);
       session.set(name, value);
     }
@@ -44,7 +46,10 @@ export function* playFile({ commands, skipped }: CommandFile, plan: FilePlan, ra
   }
 }
 
-/** Repeats a command until it has reached the store. Returns whether the next command may follow. */
+/**
+ * Sends a command, and retries while it definitely has not reached the store. Returns true if the store replied without
+ * an internal error, so that the next command may be sent.
+ */
 function* deliver(calls: Calls, command: FileCommand): Steps<boolean> {
   for (let attempt = 0; attempt < retries.attempts; attempt++) {
     const outcome = yield* calls.send(command);

@@ -26,8 +26,8 @@ export interface Silence {
   /**
    * What the timeout means:
    * - `overdue`: a violation, because this command must always be quick.
-   * - `hang`: a violation, because the store had too little data to explain the wait. `harness explore` also uses this kind
-   *   for an unproven hang, which it then checks in another run.
+   * - `hang`: a violation, because the store had too little data to explain the wait. While `harness explore` searches,
+   *   a timeout that may be a hang gets this kind too, and a second run then confirms or rejects it.
    * - `possible-hang`: undecided, because the command may only be slow on this much data, as in SQL.
    * - `slow`: no violation, because even a correct store may take arbitrarily long for this command.
    */

@@ -28,8 +28,8 @@ function listAlwaysRejected(syntax: CommandSupport['syntax'], operations: readon
 }
 
 /**
- * The store's `mayDiffer` lists properties that are not compared, such as `list.hits`. This appends the names of the
- * affected objects: `list.hits (of a and b)`, if the last dump has the lists `a` and `b`.
+ * Adds the names of the affected keys or tables to an entry of `mayDiffer`, the store's list of properties that are not
+ * compared. For example, `list.hits` becomes `list.hits (of a and b)` if the last dump has the lists `a` and `b`.
  */
 function withObjects(name: string, dumps: readonly Operation[]): string {
   const type = JSON.stringify(name.split('.', 1)[0]);
@@ -82,8 +82,8 @@ function countNames(names: readonly string[]): readonly string[] {
 const unreadableDigest = JSON.stringify(unreadable);
 
 /**
- * Lists the facets in the dumps. A facet is one property of an object, such as the `rows` of a table. `isRead` is false if
- * the store refused to return it.
+ * Lists the facets in the dumps. A facet is one property of an object, such as the `rows` of a table. `isRead` is false
+ * if the store refused to return it.
  */
 const listFacets = (dumps: readonly Operation[]) =>
   dumps
@@ -92,7 +92,9 @@ const listFacets = (dumps: readonly Operation[]) =>
       Object.entries(facets ?? {}).map(([facet, digest]) => ({ object, facet, isRead: digest !== unreadableDigest })),
     );
 
-/** Returns why the run is inconclusive if some part of the data could never be read, such as the `rows` of every table. */
+/**
+ * Returns why the run is inconclusive if some part of the data could never be read, such as the `rows` of every table.
+ */
 export function findUnreadFacet(dumps: readonly Operation[]): string | undefined {
   const byFacet = [...groupBy(listFacets(dumps), ({ facet }) => facet).values()];
   const [unread] = byFacet.find((all) => all.every(({ isRead }) => !isRead)) ?? [];

@@ -4,8 +4,8 @@ import type { Operation } from 'knossos-ts';
 const listWords = (text: string): readonly string[] => text.toLowerCase().match(/\w{2,}/g) ?? [];
 
 /**
- * Returns the command that has the most words in common with the error, and the last one if several do. A word counts for
- * less if many commands have it, so the name of a table outweighs `SELECT`.
+ * Returns the command that has the most words in common with the error, and the last one if several do. A word counts
+ * for less if many commands have it, so the name of a table outweighs `SELECT`.
  */
 export function findLikelyCommand(commands: readonly Operation[], error: string): Operation | undefined {
   const wanted = new Set(listWords(error));

@@ -53,14 +53,14 @@ export interface RoundsPlan {
 const probabilities = { load: 0.3, verify: 0.25, singleCommands: 0.15 };
 const singleCommands = 6;
 /**
- * During a fault, the client spreads its commands over a random time of `minTime` to `maxTime` seconds. The pause between
- * commands is multiplied by `growth` each time. Most commands thus arrive early, during a replica's quick resync, and a
- * few arrive late, during a slow failover.
+ * During a fault, the client spreads its commands over a random time of `minTime` to `maxTime` seconds. The pause
+ * between commands is multiplied by `growth` each time. Most commands thus arrive early, during a replica's quick
+ * resync, and a few arrive late, during a slow failover.
  */
 const load = { commands: 60, minTime: 0.1, maxTime: 3, growth: 1.08 };
 /**
- * The client stops sending during a fault after this many commands without a reply, because each may have waited for its
- * full timeout.
+ * The client stops sending during a fault after this many commands without a reply, because each may have waited for
+ * its full timeout.
  */
 const maxUnanswered = 2;
 const maxDraws = 100;
@@ -85,8 +85,8 @@ class Rounds {
   }
 
   /**
-   * Dumps the data, sends a burst of random commands, and dumps the data again. With `--set file`, it only dumps the data
-   * once, because the run must send no random commands.
+   * Dumps the data, sends a burst of random commands, and dumps the data again. With `--set file`, it stops after the
+   * first dump, because the run may send only the user's own commands.
    */
   *playBurst(): Steps {
     const { support, file, maxBurst } = this.#plan;
@@ -95,7 +95,9 @@ class Rounds {
       yield* this.#calls.dump({});
   }
 
-  /** Asks the store which commands it has, and creates the generator for them. Returns false if no node has answered. */
+  /**
+   * Asks the store which commands it has, and creates the generator for them. Returns false if no node has answered.
+   */
   *#createGenerator(): Steps<boolean> {
     const description = yield* this.#calls.describe(null);
     if (description === undefined) return false;
@@ -207,15 +209,15 @@ export const playRounds = (plan: RoundsPlan): CallGenerator =>
   );
 
 /**
- * Returns the generator for the phase just before the cluster's final restart, when all faults have healed. It dumps the
- * data, sends a burst of commands, and dumps the data again.
+ * Returns the generator for the phase just before the cluster's final restart, when all faults have healed. It dumps
+ * the data, sends a burst of commands, and dumps the data again.
  */
 export const playBurst = (plan: RoundsPlan): CallGenerator =>
   toGenerator((random) => new Rounds(plan, random.fork(`burst ${random.unit()}`)).playBurst());
 
 /**
- * Returns the generator that dumps the nodes' data at the end of a run. It skips the dump if the run has already failed, or
- * if its own previous dump was unusable, for example because a node did not answer.
+ * Returns the generator that dumps the nodes' data at the end of a run. It skips the dump if the run has already
+ * failed, or if its own previous dump was unusable, for example because a node did not answer.
  */
 export function playLastQuietPoint({
   support,

@@ -1,7 +1,7 @@
 /**
  * Checks a history of the workload `commands`. It consists of commands and quiet points, at which every node's data is
- * dumped while no command is in flight. The rules refer only to the order of the operations and the faults, and never to
- * the planned rounds. Any subsequence of a run is therefore a valid test, which shrinking needs.
+ * dumped while no command is in flight. The rules refer only to the order of the operations and the faults, and never
+ * to the planned rounds. Any subsequence of a run is therefore a valid test, which shrinking needs.
  *
  * 1. The data stays the same while no command is sent, or only commands that the store's definition calls neutral, such
  *    as a transaction that is rolled back.
@@ -38,7 +38,10 @@ export type Breach = { readonly offending: Operation } & (
       readonly previous: Operation;
       /** The faults that were active between the dumps `previous` and `offending`. */
       readonly faults: readonly PastFault[];
-      /** The commands between the two dumps. They should not have changed the data: the store rejected them, or they only read. */
+      /**
+       * The commands between the two dumps. They should not have changed the data, because the store rejected them or
+       * they only read.
+       */
       readonly commands: readonly Operation[];
     }
   | { readonly rule: 'replicas'; readonly difference: QuietPoint['differences'][number] }
@@ -58,14 +61,16 @@ export type Breach = { readonly offending: Operation } & (
 );
 
 export interface Ruling {
-  /** In the order of the history. */
+  /** The violations, in the order in which they occurred. */
   readonly breaches: readonly Breach[];
   readonly counts: Comparisons;
-  /** The first dump that was inconclusive, for example because the replicas were still catching up when it timed out. */
+  /**
+   * The first dump that was inconclusive, for example because the replicas were still catching up when it timed out.
+   */
   readonly unsettled: Operation | undefined;
   /**
-   * Set if every node answers the request for a dump with an error, and a command in `--set file` is the likely cause. For
-   * example, the command dropped a table that the dump reads.
+   * Set if every node answers the request for a dump with an error, and a command in `--set file` is the likely cause.
+   * For example, the command dropped a table that the dump reads.
    */
   readonly breakingCommand: Operation | undefined;
   /**
@@ -129,8 +134,8 @@ class Judge {
       const result = resultOf(command);
       if (isRejected(result) && result.isInternal === true)
         this.#judgeInternalError(command, command.node ?? 'The store', result.rejected);
-      // In the workload `races`, one operation sends several commands. Even if the operation is `ok`, one of them may have
-      // gone unanswered. That command may still take effect, on any node.
+      // In the workload `races`, one operation sends several commands. Even if the operation is `ok`, one of them may
+      // have gone unanswered. That command may still take effect, on any node.
       const { record } = command.output as Partial<RaceOutput>;
       if (record?.interruption === undefined) return;
       const { node: _, ...anywhere } = command;
@@ -138,8 +143,8 @@ class Judge {
       return;
     }
     this.#lingering.push(command);
-    // A store may still be recovering after a fault has healed. It counts as healthy again only once all nodes have given
-    // equal dumps.
+    // A store may still be recovering after a fault has healed. It counts as healthy again only once all nodes have
+    // given equal dumps.
     const healthySince = this.#previous && pointOf(this.#previous).since;
     const isHealthy = healthySince !== undefined && this.#faultsIn(healthySince, command.completedAt).length === 0;
     if (!isHealthy || command.completedAt - command.invokedAt < this.#run.timeout || !this.#mustServe(command)) return;
@@ -153,8 +158,9 @@ class Judge {
     const point = pointOf(dump);
     if (point.internal !== undefined && this.#judgeInternalError(dump, point.internal.node, point.internal.error))
       return;
-    // Ignore a dump that overlaps a fault. The client polls the nodes repeatedly. If it got a clear result, only the time
-    // since the data last changed must be free of faults. If it timed out, all of the polling must be.
+    // Ignore a dump that overlaps a fault. To take a dump, the client polls the nodes until their data stops changing.
+    // If the polling finished in time, only the period since the last change must be free of faults. If it timed out,
+    // the whole period of polling must be.
     const quietSince = point.end === 'agreed' || point.end === 'caught-up' ? point.since : dump.invokedAt;
     if (this.#faultsIn(quietSince, dump.completedAt).length > 0) return;
     if (this.#faultsIn(0, dump.completedAt).some(({ isCovered }) => !isCovered)) return void this.counts.skipped++;
@@ -186,8 +192,8 @@ class Judge {
   }
 
   /**
-   * Handles a dump in which some nodes are missing. It is a violation if a node returned its data for the previous dump,
-   * but refuses the request now.
+   * Handles a dump in which some nodes are missing. It is a violation if a node returned its data for the previous
+   * dump, but refuses the request now.
    */
   #judgeAbsence(dump: Operation): void {
     const { absent } = pointOf(dump);
@@ -214,8 +220,9 @@ class Judge {
     if (previous === undefined || !commands.every((one) => one.type === 'ok' && keepsDump(resultOf(one)))) return;
     const faults = this.#faultsIn(previous.completedAt, dump.completedAt);
     const { changes, digests } = pointOf(dump);
-    // The client lists a difference in `changes` only after it has waited for the old data to return. A difference that is
-    // not listed may therefore be temporary.
+    // When the data differs from the previous dump, the client first waits for the old data to come back, for example
+    // while a node is still loading. Only then does it list the difference in `changes`. A difference that is not
+    // listed there may be temporary, so it does not count.
     const isUnconfirmed = changes.length === 0 && !haveSameDigests(pointOf(previous).digests, digests);
     if (this.#lingering.length > 0 || isUnconfirmed) return void this.counts.skipped++;
     const rule = faults.length === 0 && commands.length > 0 ? 'rejected' : 'stable';
@@ -226,11 +233,11 @@ class Judge {
   }
 
   /**
-   * Whether a command with an unknown outcome, such as a timeout, can no longer take effect after `dump`. That is true in
-   * two cases:
+   * Whether a command with an unknown outcome, such as a timeout, can no longer take effect after `dump`. That is true
+   * in two cases:
    * - Every node has restarted since the command was sent.
-   * - The node that received the command has restarted, and a later write has reached all nodes. That write shows that no
-   *   forwarded copy of the command is still pending.
+   * - The node that received the command has restarted, and a later write has reached all nodes. That write shows that
+   *   no forwarded copy of the command is still pending.
    */
   #hasEnded(command: Operation, dump: Operation): boolean {
     const crashes = this.#faultsIn(command.invokedAt, dump.completedAt).filter(

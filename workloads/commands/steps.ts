@@ -11,14 +11,15 @@ interface TimedStep {
   readonly at: number;
   readonly step: CommandStep;
   /**
-   * The step as a line of text, such as `(take dumps)`. Missing for the end of an `admin` fault, which has nothing to undo.
+   * The step as a line of text, such as `(take dumps)`. Missing for the end of an `admin` fault, which has nothing to
+   * undo.
    */
   readonly line?: string;
 }
 
 /**
- * Returns the steps as text, and as a shell script if the store can write one. `breach` is the run's first violation, if
- * any.
+ * Returns the run's commands, dumps and faults as lines of text. Also returns a shell script that repeats them, if the
+ * store's definition can generate one. `breach` is the run's first violation, if any.
  */
 export function listSteps(
   syntax: CommandSyntax,

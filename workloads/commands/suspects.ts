@@ -1,6 +1,6 @@
 /**
- * Finds the commands that may have caused a failure. Only shrinking can prove a cause, so each suspect comes with a plain
- * fact from the history, such as `it got no reply`.
+ * Finds the commands that may have caused a failure. Only shrinking can prove a cause, so each suspect comes with a
+ * plain fact from the history, such as `it got no reply`.
  */
 import type { Operation } from 'knossos-ts';
 import { kindOfCommand, namesObject } from '../../src/core/command-syntax.ts';
@@ -17,11 +17,16 @@ import type { RunContext } from '../../src/generators/workload.ts';
 import { type Breach, isAccepted } from './rules.ts';
 
 export interface Suspects {
-  /** The commands that are worth showing, in the order of the history. */
+  /** The commands that the report may list for the failure, in the order in which they were sent. */
   readonly candidates: readonly Operation[];
-  /** The key or table in which the dumps differ. Set only if `candidates` is limited to the commands that mention it. */
+  /**
+   * The key or table in which the dumps differ. Set only if `candidates` is limited to the commands that mention it.
+   */
   readonly object?: string;
-  /** The suspects, the most likely first, each with a clause that says why it is one. */
+  /**
+   * Maps each suspected command to the reason for the suspicion, such as `it got no reply`. The most likely cause comes
+   * first.
+   */
   readonly reasons: ReadonlyMap<Operation, string>;
 }
 
@@ -69,8 +74,8 @@ export function findSuspects(
 const commandOf = (input: unknown): Json => (isFileCommand(input) ? input.command : (input as Json));
 
 /**
- * Returns the commands that mention an object. If none has its full name, such as `bank.sessions` or `copy (database 1)`,
- * this looks for the unqualified name: `sessions` or `copy`.
+ * Returns the commands that mention an object. If none has its full name, such as `bank.sessions` or
+ * `copy (database 1)`, this looks for the unqualified name: `sessions` or `copy`.
  */
 function listNaming(commands: readonly Operation[], object: string): readonly Operation[] {
   const naming = (name: string): readonly Operation[] =>
@@ -95,8 +100,8 @@ function findForDifference(
     return { ...shown, reasons: blame(suspects, 'it must not change the data') };
   }
   const isShrunk = run.isScript && sent.length <= maxShrunk;
-  // After shrinking, the last command is a suspect even if it does not mention the key or table that differs. A compaction
-  // is an example. Shrinking would have removed the command if the failure did not need it.
+  // After shrinking, the last command is a suspect even if it does not mention the key or table that differs. A
+  // compaction is an example. Shrinking would have removed the command if the failure did not need it.
   const last = isShrunk ? sent.slice(-1).filter((command) => !naming.includes(command)) : [];
   const keyless = blame(last, 'it was the last command');
   if (naming.length === 0) return { ...shown, reasons: keyless };
@@ -118,8 +123,8 @@ function rankNaming(
   const writer = naming.findLast(({ input }) => element !== undefined && namesObject(commandOf(input), element));
   if (writer !== undefined) return blame([writer], `it is the last command that names ${object} and ${element}`);
   if (isShrunk || facet === undefined) return blame(naming.slice(-1), `it is the last command that names ${object}`);
-  // A wrong value can survive many later commands, so the last command need not be the culprit. Suspect the last command of
-  // each kind instead, such as the last `HSET` and the last `HDEL`.
+  // A wrong value can survive many later commands, so the last command need not be the culprit. Suspect the last
+  // command of each kind instead, such as the last `HSET` and the last `HDEL`.
   const effective = naming.some(isAccepted) ? naming.filter(isAccepted) : naming;
   const kinds = groupBy(effective.toReversed(), ({ input }) => kindOfCommand(syntax, input as Json));
   const latest = [...kinds].slice(0, maxSuspects);

@@ -18,7 +18,10 @@ function countEach(kinds: readonly string[]): Record<string, number> {
   return Object.fromEntries(counts);
 }
 
-/** Groups the commands that reached a node into bursts, one per round. A burst ends at the first dump after a fault. */
+/**
+ * Splits the commands that reached a node into one list per round. A round sends commands and injects a fault, and it
+ * ends with the first dump after that fault.
+ */
 function listBursts(operations: readonly Operation[]): readonly (readonly Operation[])[] {
   const bursts: Operation[][] = [[]];
   let followsFault = false;
@@ -31,8 +34,8 @@ function listBursts(operations: readonly Operation[]): readonly (readonly Operat
 }
 
 /**
- * Returns the commands that obviously caused a failure, such as the command that got an internal error. If the failure is a
- * crash, `breach` is undefined. The cause is then taken to be the last command that got no reply.
+ * Returns the commands that obviously caused a failure, such as the command that got an internal error. If the failure
+ * is a crash, `breach` is undefined. The cause is then taken to be the last command that got no reply.
  */
 function listEvident(breach: Breach | undefined, burst: readonly Operation[]): readonly Operation[] {
   if (breach === undefined) return burst.filter(({ type }) => type === 'info').slice(-1);

@@ -23,7 +23,9 @@ import { listSteps } from './steps.ts';
 import { tallyCommands } from './tally.ts';
 import { type Ruling, applyRules, haveSameDigests, pointOf } from './rules.ts';
 
-/** The store must accept this many commands, or the run is inconclusive. A replayed script and `--set file` are exempt. */
+/**
+ * The store must accept this many commands, or the run is inconclusive. A replayed script and `--set file` are exempt.
+ */
 const minAccepted = 20;
 const maxSlowListed = 3;
 
@@ -31,8 +33,8 @@ const otherWriterAdvice =
   "Another writer may be at work, such as a background job. Stop it, or leave its data out of the store's dump, for example with mayDiffer";
 
 /**
- * Checks a history of the workload `commands`. If `needsComparisons` is false, as in the workload `races`, a run can pass
- * even with few commands or dumps.
+ * Checks a history of the workload `commands`. If `needsComparisons` is false, as in the workload `races`, a run can
+ * pass even with few commands or dumps.
  * @throws UsageError if a hook of the store's definition has a bug.
  */
 export function judgeCommands(
@@ -75,8 +77,8 @@ export function judgeCommands(
     const otherNames = [...new Set(others.map((one) => describeBreach(one, support).name))].filter(
       (name) => name !== violation.name,
     );
-    // The data may have changed without a command or a fault. Such a violation is provisional, and the run goes on. If it
-    // happens again, the checker withdraws the violation and blames another writer, such as a background job.
+    // The data may have changed without a command or a fault. Such a violation is provisional, and the run goes on. If
+    // it happens again, the checker withdraws the violation and blames another writer, such as a background job.
     const isIdle = breach.rule === 'stable' && breach.faults.length + breach.commands.length === 0;
     const details = { ...violation, otherNames, ...((isIdle || isKnown) && { isProvisional: true as const }) };
     const own = { ...tally, ...(isChange(breach) && { change: violation.name }) };
@@ -97,8 +99,11 @@ export function judgeCommands(
 }
 
 /**
- * Throws a UsageError if the store's `dump` hook is unusable: its result keeps changing before the first fault, or it
- * differs between the nodes before any command or fault.
+ * Throws a UsageError if the store's definition is unusable, so that a mistake in it is not reported as a bug of the
+ * store. That is the case if:
+ * - The client has found a mistake in a hook, such as a dump that is too large.
+ * - The result of the `dump` hook keeps changing before the first fault.
+ * - That result differs between the nodes before any command or fault.
  */
 function rejectBadHooks(dumps: readonly Operation[], commands: readonly Operation[], { faults }: RunContext): void {
   const { mistake, isTooLarge } = dumps.map(pointOf).find((point) => point.mistake !== undefined) ?? {};
@@ -154,8 +159,8 @@ function findBrokenDump(syntax: CommandSupport['syntax'], { breakingCommand, uns
 }
 
 /**
- * At its start, a run asks the store which commands it supports. If that has failed, the run sends no commands, and this
- * returns the reason for the inconclusive verdict. The report shows the store's error elsewhere.
+ * At its start, a run asks the store which commands it supports. If that has failed, the run sends no commands, and
+ * this returns the reason for the inconclusive verdict. The report shows the store's error elsewhere.
  */
 function findFailedDescribe(operations: readonly Operation[]): string | undefined {
   const last = operations.findLast(({ f }) => f === describeCommands);
