@@ -1,7 +1,7 @@
 /**
- * Lets the trials that shrink a store's stall wait only briefly. A livelock costs CPU time for as long as it lasts, so few
- * trials with the whole recovery time would fit in the budget. A brief wait also catches a store that is merely slow, so the
- * result must be confirmed with the whole time.
+ * Shortens the wait for recovery while shrinking a stall, a failure in which the store stops serving. A livelock uses
+ * CPU time for as long as it lasts, so few trials with the full wait would fit in the budget. With a short wait, a
+ * store that is merely slow also looks stalled, so the result must be confirmed with the full wait.
  */
 import { type Duration, instant, nanoseconds } from '../../core/time.ts';
 import { type RunPlan, paceIn } from '../../run/plan/plan.ts';
@@ -13,8 +13,8 @@ import { type RunPlan, paceIn } from '../../run/plan/plan.ts';
 const briefPaces = 5;
 
 /**
- * Returns null if the plan waits briefly anyway. A script needs `settledAt`, the time at which its recovery time starts,
- * because its later calls are timed for the whole wait.
+ * Returns the plan with a short wait for recovery, or null if its wait is already short. `settledAt` is the time at
+ * which that wait starts. A scripted plan needs it to move the calls that follow the wait, and gets null without it.
  */
 export function withBriefWait(plan: RunPlan, settledAt?: number): RunPlan | null {
   const brief = nanoseconds(briefPaces * (paceIn(plan) ?? plan.nemesisInterval));

@@ -1,6 +1,7 @@
 /**
- * Delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", TSE 2002):
- * removes ever smaller chunks of a list, and keeps each removal that still fails. It knows nothing about the parts of a run.
+ * Delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", TSE 2002): removes ever
+ * smaller chunks of a list, and keeps each removal after which the run still fails. The list may hold anything, such as
+ * faults or calls.
  */
 import type { Candidate } from '../trials/edits.ts';
 import type { Search } from './search.ts';

@@ -71,7 +71,10 @@ export async function trimEnd(search: Search): Promise<void> {
     await search.attempt(cutEnd(search.best, Math.round(search.best.script.end.at - length)));
 }
 
-/** Cutting the start of a run often loses the failure, so a cut must remove a fault or this fraction of the run. */
+/**
+ * `trimStart` tries a cut only if it removes at least one fault, or more than this fraction of the run's duration. A
+ * smaller cut is not worth the trials, because a run often stops failing when its start is removed.
+ */
 const minSaving = 0.25;
 
 /**
@@ -91,7 +94,8 @@ export async function trimStart(search: Search): Promise<void> {
   );
   function* candidates(): Iterable<Candidate> {
     const attempts = isSlow ? 3 : 6;
-    // Go along the diagonals, so that short candidates get more tries before the first long one.
+    // Interleave cuts and attempts: cut 0; then cut 1 and a retry of cut 0; and so on. Earlier cuts leave shorter runs,
+    // so the cheap candidates get several tries before the first expensive one.
     for (let diagonal = 0; diagonal < cuts.length + attempts; diagonal++)
       for (let attempt = 0; attempt < attempts; attempt++) {
         const to = cuts[diagonal - attempt];
@@ -119,9 +123,9 @@ function listCuts({ best: { script }, result, problem: { pace } }: Search): read
 }
 
 /**
- * Removes everything before `to`, and shifts the rest of the run so that it starts at `from`. Faults that are active at
- * `to` are injected again at `from`. The last write of each key is moved to `start` and sent to the leader, so that it can
- * complete before those faults.
+ * Removes everything before the time `cut`, and shifts the rest of the run so that it starts at `from`. Faults that are
+ * active at the cut are injected again at `from`. The last removed write of each key that is still used moves to
+ * `start` and goes to the leader, so that it can complete before those faults.
  */
 function skipTo(search: Search, start: number, from: number, cut: number): Candidate {
   const { best, result } = search;
@@ -184,7 +188,10 @@ const periods: Parts<readonly [from: number, to: number]> = {
 const asWrite = (call: CallAction): CallAction =>
   call.f === 'cas' ? { ...call, f: 'write', value: (call.value as readonly Json[])[1] ?? null } : call;
 
-/** Removes all calls outside the counterexample. A stall or crash has none, and may need no call. */
+/**
+ * Tries to remove all calls that are not part of the counterexample. A stall or a crash has no counterexample, so this
+ * then tries the run without any calls.
+ */
 export async function keepEvidence(search: Search): Promise<void> {
   const { best, result } = search;
   const others = calls.list(best).filter((_, index) => result.calls[index] !== 'evidence');
@@ -459,7 +466,7 @@ export const coarsePasses: readonly Pass[] = [
   (search) => removeChunks(search, disturbances, 1),
 ];
 
-/** This many parts are removed only one at a time, because larger chunks would save no trials. */
+/** A list of at most this many faults or calls is reduced one item at a time, because chunks would save no trials. */
 const fewParts = 4;
 
 /**

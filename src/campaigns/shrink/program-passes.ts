@@ -78,9 +78,11 @@ const someDisturbances: typeof disturbances = {
 };
 
 /**
- * Tries the liveness phase with all nodes healthy. Then reduces it to one function: its first call, which shows when
- * the stall started, and its last few calls on each healthy node. A tour and a stuck replication group also need calls
- * that succeed, so they keep those of the phase's start.
+ * Shrinks the liveness phase, the part of a run that checks whether the system serves again after the faults.
+ *
+ * First tries it with all nodes healthy. Then keeps the calls of only one function, such as `write`: the first, which
+ * shows when the stall started, and the last few on each healthy node. The checks that cut off each leader in turn
+ * (`tour`) or probe each shard (`groups`) also need successful calls, so they may keep the phase's early calls too.
  */
 async function reduceLivenessPhase(search: Search): Promise<void> {
   const original = search.best.script.ending;
@@ -112,7 +114,7 @@ async function reduceLivenessPhase(search: Search): Promise<void> {
   await search.tryInOrder(candidates);
 }
 
-/** The replacement for `coarsePasses`. */
+/** The passes that remove large parts of a run of a node program or a store. Other systems use `coarsePasses`. */
 export const programPasses: readonly Pass[] = [
   reduceLivenessPhase,
   trimEnd,

@@ -1,7 +1,8 @@
 /**
- * Shortens a run of `--fault-pattern failovers` before its script is edited. An edit of a store's script changes when the
- * later elections end and which nodes win them, so the remaining faults miss their moments. This search instead plays a
- * few consecutive scenarios again, with their recorded choices, on a new cluster with another seed.
+ * Shortens a run of `--fault-pattern failovers`, which consists of scenarios: short sequences of faults around a leader
+ * change. Editing the script of such a run works poorly, because each edit changes the times and winners of later
+ * elections, and the remaining faults then miss them. This search runs first. It replays only a few consecutive
+ * scenarios, with their recorded choices, on a new cluster with another seed.
  */
 import { isPlainRead } from '../../run/facts/final-read-ids.ts';
 import { callsIn, faultsIn } from '../../run/plan/script.ts';
@@ -51,9 +52,9 @@ function findSuspect({ script, calls }: FailedTrial, scenarios: readonly PlayedS
 }
 
 /**
- * Lists the excerpts of a run, which are consecutive scenarios, in the order in which to try them. Each is listed once per
- * seed. Short excerpts near the suspect come first and recur most often. The others get their turn too, because a bug may
- * stay hidden until a later failover.
+ * Lists excerpts of a run, each a few consecutive scenarios, in the order in which to try them. An excerpt is listed
+ * once for each seed that it gets. Short excerpts near the scenario that probably caused the failure come first, and
+ * get their retries soonest. More distant ones are listed too, because a bug may stay hidden until a later failover.
  */
 function listExcerpts(failed: FailedTrial): readonly (readonly PlayedScenario[])[] {
   const all = failed.scenarios.filter(({ startedAt }) => startedAt <= (failed.visibleAt ?? Infinity));

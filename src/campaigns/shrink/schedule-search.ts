@@ -176,9 +176,8 @@ function groupsOf(faults: readonly ScriptedFault[]): readonly (readonly Scripted
 const significanceLevel = 0.02;
 
 /**
- * Whether a fault is needed, given that `passes` runs passed without it and that the schedule fails at the measured
- * rate with it. The p-value is the probability that all failures would fall in the runs with the fault if the fault
- * made no difference.
+ * Whether the runs show that the failure needs a fault. With the fault, `failures` of `runs` runs failed. Without it,
+ * `passes` runs passed and none failed. The p-value is the probability of that split if the fault made no difference.
  */
 function isSignificant({ failures, runs }: Recurrence, passes: number): boolean {
   let probability = 1;

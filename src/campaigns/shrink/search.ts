@@ -103,7 +103,7 @@ export function withoutRepeats(runners: readonly RunTrial[]): readonly RunTrial[
 export interface Problem {
   readonly plan: RunPlan;
   readonly failure: Failure;
-  /** The name of the anomaly in the run that was shrunk first. */
+  /** The anomaly of the original run before any shrinking, such as `stale read`. */
   readonly anomaly?: string | undefined;
   /** The system's longest timeout in nanoseconds, or an estimate. */
   readonly pace: number;
@@ -111,9 +111,12 @@ export interface Problem {
   readonly isSlow: boolean;
   /** The time of the first action in the original run of a store, in nanoseconds. No action may come earlier. */
   readonly readyAt?: number | undefined;
-  /** The scenarios from which the candidates descend. */
+  /**
+   * The fault scenarios that led to the failure, in a run of `--fault-pattern failovers`. They are saved with the
+   * shrunk script, so that a replay can look for the failure again with new seeds.
+   */
   readonly recipe?: Recipe | undefined;
-  /** Whether the claims are the same for this candidate as for the original run. */
+  /** Whether the system's guarantees still apply to this candidate. Removing a node, for example, may change them. */
   readonly allows: (candidate: Candidate) => boolean;
   readonly trials: Trials;
   /** Called whenever a search accepts a candidate. */
@@ -129,7 +132,7 @@ const minStormLimit = 50_000;
 
 export class Search {
   readonly problem: Problem;
-  /** Whether candidates are played relative to their elections. */
+  /** Whether a trial adapts the times and targets of its script to the elections that actually happen in it. */
   #aligns = true;
   /** The accepted candidates as they were tried and as they were recorded, the latest last. */
   readonly #accepted: Candidate[] = [];
@@ -156,8 +159,8 @@ export class Search {
   }
 
   /**
-   * The candidate to edit next. It has the script as recorded, not as tried, so that the random draws stay aligned with
-   * the run as edits change it.
+   * The candidate to edit next. Its script is the recording of the last failed trial, and not that trial's input, so
+   * its random choices, such as message delays, are the ones that the run really made.
    */
   get best(): Candidate {
     const { script, roles } = this.result;
@@ -195,8 +198,8 @@ export class Search {
   }
 
   /**
-   * Plays all further candidates as `replay` would. If the recording of the best one does not fail that way, goes back
-   * to the latest candidate that does.
+   * Stops adapting scripts to the elections of each trial, so that later trials run exactly as `harness replay` would.
+   * If the smallest script then does not fail, goes back to the latest accepted script that does.
    */
   async stopAligning(): Promise<void> {
     this.#aligns = false;
@@ -228,7 +231,10 @@ export class Search {
   }
 }
 
-/** Like `scriptedPlan`. If the failure is a stall, the run also skips the final reads once it has stalled. */
+/**
+ * Returns the plan that runs a candidate's script. If the failure is a stall, the run ends as soon as it has stalled,
+ * without the final reads.
+ */
 export const candidatePlan = ({ plan, failure }: Pick<Problem, 'plan' | 'failure'>, candidate: Candidate): RunPlan => ({
   ...scriptedPlan(plan, candidate),
   ...(failure.kind === 'stall' ? { stopsEarly: true } : {}),

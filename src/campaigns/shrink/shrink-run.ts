@@ -52,13 +52,15 @@ async function shrinkTimedScript(
   const where = { environment: session.grace.abandoning, signal: new AbortController().signal };
   const finished = await runShrunk(settings, session, plan, where);
   if ('kind' in finished) return finished;
-  // The trials of a stall may never repeat the original run, so compare the two runs of the result.
+  // Check for nondeterminism. Shrinking a stall uses shorter waits, so it may never have repeated the original run
+  // exactly. Compare the traces of the shrunk script's last trial and of its saved run instead.
   const traces = new Set([plan.shrunk?.trace ?? [], finished.report.trace?.hash ?? []].flat());
   const hasChanged = failure.kind === 'stall' && !hasAbandonedTrials && traces.size > 1;
   const warnings = [warning ?? (hasChanged ? otherSteps : []), finished.warnings].flat();
   if (showsFailure(finished.report, failure)) return { kind: 'shrunk', run: { ...finished, warnings } };
   session.discard();
-  // The trial that verifies the result may have been abandoned.
+  // The saved run did not fail. That is no error if trials were aborted, because the script may never have been
+  // verified.
   if (hasAbandonedTrials) return { kind: 'unfinished' };
   const problem = 'The shrunk run did not fail when it was repeated.';
   const limit = describeUnrepeatable(resolve(plan, settings.catalogue), programName());

@@ -1,8 +1,10 @@
 /**
- * Shrinks a simulated failure. The run is recorded as a script, which the passes then reduce. Removing one fault from
- * a long run usually changes all later roles, so a long run may not shrink far. In that case, the search looks for the
- * same failure in short runs with the same options, and shrinks those too. A store's run of failovers is first reduced
- * to a few of its scenarios instead.
+ * Shrinks a simulated failure. The run is recorded as a script, which the passes then reduce.
+ *
+ * A long run may not shrink far, because removing one fault usually changes which nodes lead later on. The search then
+ * looks for the same failure in short runs with the same options, and shrinks those too. For a store with
+ * `--fault-pattern failovers`, it instead starts by replaying only a few of the run's failovers (see
+ * scenario-search.ts).
  */
 import { type NodeWarning, warningKinds } from '../../core/observed/node-warnings.ts';
 import { UsageError } from '../../core/errors.ts';
@@ -39,7 +41,9 @@ export interface SimulationOptions extends SearchTools {
   readonly failure: Failure;
   /** The name of the run in the results folder. */
   readonly from: string | null;
-  /** The number of operations in the original run. A recording with a brief wait has fewer. */
+  /**
+   * The number of operations in the original run. Needed for a stall, whose trials wait less and so make fewer calls.
+   */
   readonly operations?: number | undefined;
   /** Called with the trace hash of the original run's repetition. */
   readonly onRepeat?: ((trace: string) => void) | undefined;
@@ -51,8 +55,9 @@ export interface SimulationOptions extends SearchTools {
  */
 const maxFineFaults = 16;
 /**
- * The fractions of the budget at which the search for fewer scenarios, reducing and the final passes end. The rest tests
- * which faults are needed.
+ * The fraction of the budget at which each step ends: `scenarios` replays a few of the run's failovers, `reduce`
+ * removes faults and calls, and `final` makes the result readable. The rest of the budget tests which faults are
+ * needed.
  */
 const limits = { scenarios: 0.5, reduce: 0.8, final: 0.9 };
 /**
@@ -91,7 +96,8 @@ export async function shrinkSimulation(options: SimulationOptions): Promise<RunP
   onStage?.('Confirming the stall with the whole recovery time');
   const fallbacks = [...new Set([earlier[earlier.length >> 1], earlier[0]])].flatMap((getPlan) => getPlan?.() ?? []);
   const confirmed = await trials.findFirst([smallest, ...fallbacks].map((plan) => ({ plan, failure })));
-  // If the confirmation was abandoned, the run that saves the result takes its place.
+  // If time ran out before the stall was confirmed, return the result anyway. The run that saves it uses the full wait,
+  // and so confirms it.
   if (confirmed === null) return budget.timeUsed() >= 1 ? smallest : await shrinkPlan(options);
   const { plan } = confirmed.request;
   return { ...plan, shrunk: plan.shrunk && { ...plan.shrunk, trace: confirmed.failed.trace } };
@@ -133,7 +139,9 @@ async function shrinkPlan(options: SimulationOptions): Promise<RunPlan | null> {
     recipe: toRecipe(plan, failure, original.failed),
   };
   const replayed = await startSearch(problem, original.failed);
-  // A script omits inspections, so its replay may lack a rule that polling found. It then cannot be required.
+  // A node may have broken a protocol rule before the failure, for example by voting twice. Smaller runs must then
+  // break that rule too, or a more fundamental one. Require this only if the replay shows the same rule: some rules are
+  // detected by polling the nodes, which a script does not do.
   const { rule } = original.failed;
   const { isSameFailure } = trials;
   if (rule !== undefined && replayed?.result.rule === rule)
@@ -178,13 +186,15 @@ const isAsFundamental = (kind: NodeWarning['kind'] | undefined, than: NodeWarnin
   kind !== undefined && warningKinds.indexOf(kind) <= warningKinds.indexOf(than);
 
 /**
- * Restores the final reads if the run needs them to show its original anomaly. For example, without the final reads a
- * lost write looks like a stale read. `areNeeded` also restores them for a check that can fail without them but cannot
- * pass, so that the script passes once the program is fixed.
+ * Shrinking may have removed the final reads. This function tries to restore them in two cases:
+ * - The run needs them to show its original `anomaly`. Without them, for example, a lost write looks like a stale read.
+ * - `areNeeded` is true: the check can fail without final reads, but cannot pass. The script needs them so that it
+ *   passes once the bug is fixed.
  */
 async function restoreFinalReads(search: Search, anomaly: string | undefined, areNeeded: boolean): Promise<void> {
   const isRequired = search.result.anomaly !== anomaly || areNeeded;
-  // The original run may have shown only a stale read too, because later writes have hidden the loss.
+  // A stale read may really be a lost write, which the final reads would reveal. Try them even if the original run also
+  // reported a stale read, because later writes in that run may have overwritten the key and hidden the loss.
   const mayBeLost = search.result.anomaly === staleRead;
   if (!(isRequired || mayBeLost) || search.best.script.ending.kind !== 'stop') return;
   const candidate = withScript(search.best, { ending: { kind: 'recover' } });
@@ -211,7 +221,10 @@ async function startSearch(problem: Problem, { script, flatScript }: FailedTrial
   return found && new Search(problem, found.request.candidate, found);
 }
 
-/** Starts a search from a store's run with fewer scenarios. Returns null if none fails, or if its script does not. */
+/**
+ * Looks for a failing run with only a few of the original run's failover scenarios, and starts a search from it.
+ * Returns null if there is none, or if it does not fail when it is replayed as a script.
+ */
 async function startWithFewerScenarios(problem: Problem, original: FailedTrial): Promise<Search | null> {
   problem.trials.limit = limits.scenarios;
   const shorter = await shortenScenarios(problem, original);
@@ -257,7 +270,7 @@ async function findSmallest(first: Search, others: OtherRuns | null, passes: Pas
   return best;
 }
 
-/** The limit on work is checked between batches, so that the result does not depend on the number of cores. */
+/** Seeds run in fixed batches, and `maxWork` is checked between them, so the result is the same for any core count. */
 const seedsPerBatch = 16;
 const maxSeeds = 2_000;
 
@@ -377,7 +390,8 @@ function describePlan(
   const nemeses = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
   const shrunk: Shrinkage = {
     ...known,
-    // A run with the whole recovery time has another trace.
+    // Omit the trace of a trial that used a shortened wait for recovery. The saved plan waits longer, so its trace
+    // differs.
     ...(plan.fullStallTime === undefined && { trace }),
     ...(script.seed === (scheduleIn(plan)?.seed ?? plan.seed) ? {} : { seed: script.seed }),
     after: measure(candidate),
