@@ -12,8 +12,10 @@ import { seeded } from '../../core/random.ts';
 import { type SeedResult, isFailing } from '../seed-result.ts';
 
 /**
- * A kind of command, such as `HSET`, is blamed once it has preceded this many failures with the same symptom. If the
- * symptom has occurred this often, a kind is also blamed for being the only one sent just before one of the failures.
+ * The search blames no command for a symptom until this many seeds have failed with it. It may then blame a kind of
+ * command, such as `HSET`, in either of two cases:
+ * - `HSET` was sent just before at least this many of those failures.
+ * - `HSET` was the only kind of command sent just before one of those failures.
  */
 const minFailures = 2;
 
@@ -31,7 +33,7 @@ const maxSendProbability = 0.25;
  */
 const shares = { usual: 0.25, max: 0.5, failures: 5 };
 
-/** A seed that sends fewer commands than this, without failing, has a generator that is stuck. */
+/** If a run sends fewer commands than this without failing, it probably left out one that the others depend on. */
 const minCommands = 20;
 
 /** The kinds of command that were sent just before one failure. */

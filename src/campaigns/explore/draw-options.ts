@@ -54,13 +54,16 @@ export function countSpared(test: Test, nodeCount: number = test.plan.nodes.leng
 }
 
 /**
- * Whether a false suspicion would leave the run without a verdict. If so, the drawn timeouts and network must keep the
- * failure detector accurate.
+ * Whether the system's guarantees assume that a live node is never suspected of having failed. If so, the drawn
+ * timeouts and network delays must prevent such a suspicion, or the run would have no verdict.
  */
 export const needsAccurateTimeouts = (test: Test): boolean =>
   claimsOf(test).some(({ assumes }) => assumes.noFalseSuspicion === true);
 
-/** Returns one setting for each of the `alternatives` of the system's options. */
+/**
+ * Lists the option values that select another correct design of the system (`alternatives`), one setting for each.
+ * Skips the options that the user or a planted bug has fixed.
+ */
 export function listAlternatives(base: PlanRequest, widest: Test): readonly Settings[] {
   const { system: set } = userSettings(base, widest);
   return widest.system.options.flatMap(({ name, alternatives = [] }) =>

@@ -21,7 +21,10 @@ export class Examples {
     this.#includesUndecided = includesUndecided;
   }
 
-  /** The first seed of each kind. Undecided seeds come first, because they may explain the search's verdict. */
+  /**
+   * The first seed with each kind of warning or reason for being inconclusive. Seeds without a verdict come first,
+   * because they may explain the search's verdict.
+   */
   get all(): readonly SeedResult[] {
     const order: readonly SeedResult['kind'][] = ['unknown', 'inconclusive', 'valid'];
     return [...new Set(this.#first.values())]

@@ -58,9 +58,9 @@ export interface ExploreResult extends CampaignResult<Exploration> {
   /** Returns the test with the options that the seed draws. */
   readonly testFor: (seed: number) => Test;
   readonly shrunk: ShrunkFailure | null;
-  /** Whether the calibration run has shown the failover that the pattern `failovers` needs. */
+  /** Whether the store replaced its leader in the calibration run. `--fault-pattern failovers` needs that. */
   readonly replacesLeader: boolean;
-  /** The kinds of seed of a node program or a store. */
+  /** The kinds of run, such as `partitions`, that the seeds rotate through. Set only for a node program or a store. */
   readonly rotation: SeedRotation | undefined;
   readonly cases: CrashCases;
   /**
@@ -70,11 +70,13 @@ export interface ExploreResult extends CampaignResult<Exploration> {
   readonly coveredCases: number;
   /** The commands, such as `HSET`, that the search suspected of causing a frequent failure, and so left out of some runs. */
   readonly avoidedCommands: readonly string[];
-  /** The run that decided the outcome in place of the seeds. */
+  /**
+   * Set if the system did not work even without faults. No seed then runs, and this fault-free run gives the verdict.
+   */
   readonly neverWorked: FinishedRun | undefined;
   /** The hash of the system's programs, images and definition. Set only for a search that saves checkpoints. */
   readonly systemHash: string | undefined;
-  /** Whether the seeds used all the time of `for`. */
+  /** Whether the search ran until the time limit `--for`. */
   readonly isOutOfTime: boolean;
   readonly cpuSeconds: SeedPool['cpuSeconds'];
 }
@@ -88,7 +90,7 @@ export async function explore(
   const entries = new OpenEntries(options.failures);
   const planned = planSearch(options, definitions, observer);
   const setup = await entries.addTo(planned.setup, signal, 'search');
-  // The replays of the entries do not count against the time of `for`.
+  // Start the clock only here, so that replaying the known failures of `--failures` does not count against `--for`.
   const search = await calibrate({ ...planned, setup, startedAt: performance.now() }, observer, signal);
   if (!signal.aborted) observer.emit({ type: 'attempt-started', isResumed: search.state.work.totals.count > 0 });
   await using pool = new SeedPool(search.setup.chosen.reason, options.jobs ?? availableParallelism());
@@ -261,7 +263,7 @@ const maxSavedRuns = ({ savesFirstRuns }: Kind): number => (savesFirstRuns ? max
 
 function checkDeterminism(search: Search, { isOutOfTime }: Seeds): DeterminismCheck {
   const { options, setup, kind, range } = search;
-  // These seeds are counted from the first seed of the first shard.
+  // `--check-determinism N` applies to the first N seeds of the whole search, not to those of each shard.
   const isRequested = (seed: number): boolean => seed < setup.request.seed + (options.checkDeterminism ?? 0);
   return {
     runsTwice: (result) =>

@@ -1,11 +1,11 @@
 /**
  * Follows up on seeds that have nearly shown a bug, by running them again with another ending:
  *
- * - If a leader overwrites a committed entry, later writes to the same key usually hide the loss before any client reads
- *   it, and the seed passes with a warning. The second run ends its main phase at the warning, so that the final reads
- *   come next.
- * - If the replicas of a store differ at the end, clients do not notice while a node with the right values leads. The
- *   second run has a tour (see tour.ts), which reads the differing keys from each leader in turn.
+ * - If a leader overwrites a committed entry, later writes to the same key usually hide the loss before any client
+ *   reads it, and the seed passes with a warning. The second run ends its main phase at the warning, so that the final
+ *   reads come next.
+ * - If the replicas of a store differ at the end, clients do not notice as long as the leader has the right values. The
+ *   second run forces failovers, and reads the differing keys from each new leader (see tour.ts).
  */
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { SeedResult } from '../seed-result.ts';

@@ -46,7 +46,7 @@ export type PlanningEvent =
       readonly requested: () => Test;
       readonly drawn: Test;
       readonly omitted: string | null;
-      /** Whether the seeds will mostly use isolated processes. */
+      /** Whether most seeds will run the store as local processes in real time, instead of in simulation. */
       readonly isolates: boolean;
     }
   /** The calibration has ended. `workloads` names the workloads that the seeds choose from. */
@@ -56,7 +56,7 @@ export type PlanningEvent =
       readonly omitted: string | null;
       readonly workloads: readonly string[];
     }
-  /** Emitted only if some seeds run crash cases. */
+  /** Emitted only if some seeds will crash the store at a chosen disk call (see crash-cases.ts). */
   | { readonly type: 'cases-listed'; readonly cases: CrashCases };
 
 export interface SearchOptions extends ExploreOptions {

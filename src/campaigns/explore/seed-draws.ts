@@ -64,12 +64,13 @@ export function createSwarm(
   const isFixed = membersOf(widest.system).length > 0;
   const nodeCount = isFixed ? widest.plan.nodes.length : (request.nodeCount ?? widest.bug?.nodeCount);
   const nemesisInterval = request.nemesisInterval ?? widest.bug?.nemesisInterval;
-  // The default workload of a store depends on its client's functions, which a worker thread does not know until it has
-  // started the store. The drawn options belong to this workload.
+  // Name a store's workload explicitly, because the drawn options are valid only for that workload. A worker thread
+  // could not derive it: the default depends on the client's functions, which are unknown until the store has started.
   const workload = capabilitiesOf(widest.system).discoversOperations ? widest.plan.workload : request.workload;
   const base = { ...request, workload, nodeCount, nemesisInterval };
   if (capabilitiesOf(widest.system).isSupervised) {
-    // Before the calibration has started a store, its client's functions may be unknown.
+    // Choose among several workloads only after the calibration run. Until the store has been started once, its
+    // client's functions may be unknown.
     const isOpen = measured !== undefined && drawsWorkloads(request, widest);
     const expandOther = (other: PlanRequest): Test => expandWidest(other, (one) => expand(one, choice, catalogue));
     const workloads = listWorkloads(request, widest, isOpen ? Object.keys(catalogue.workloads) : [], expandOther);
@@ -82,7 +83,8 @@ export function createSwarm(
       omitsCommands: isOpen && offersCommands(widest) && commands === undefined,
     });
   }
-  // An alternative is expanded on its own, because its claims determine the faults and node counts.
+  // An alternative is an option value that selects another correct design of the system. Plan each one separately,
+  // because its guarantees determine which faults and node counts are allowed.
   const alternatives = (searches[search].isDeep === true ? listAlternatives(base, widest) : []).flatMap((setting) => {
     const other = { ...base, set: { ...base.set, ...setting } };
     try {
@@ -90,7 +92,7 @@ export function createSwarm(
       // Without a claim, every seed would be inconclusive.
       return claimsOf(test).length === 0 ? [] : { base: other, widest: test };
     } catch (error) {
-      // The user's other options rule it out.
+      // The user's other options rule out this alternative.
       if (error instanceof UsageError) return [];
       throw error;
     }
@@ -127,7 +129,8 @@ function createTableSwarm(known: Omit<SearchContext, 'measured' | 'pace'>, calib
     const fields = kind.draw({ ...context, size: size ?? 1 }, seeded(seed).fork('program'));
     const scaled = size !== undefined &&
       base.timeLimit === undefined && { timeLimit: scaleTimeLimit(fields, size, pace) };
-    // Neither a program nor a store claims a recovery time, so only `drawLiveness` can add a liveness phase.
+    // Start without a liveness phase, because programs and stores declare no recovery time to check. `drawLiveness` may
+    // add the phase, with a recovery time from the user or from the calibration.
     const drawn = { ...base, ...fields, ...scaled, seed, liveness: false };
     return calibration === undefined || kind.name === commandSeeds.name || kind.name === raceSeeds.name
       ? drawn

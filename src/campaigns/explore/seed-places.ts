@@ -110,7 +110,10 @@ class SimulatedTime {
 export class SeedPlaces {
   readonly #setup: Setup;
   readonly #signal: AbortSignal;
-  /** Tolerates one seed without a verdict on isolated processes, because the machine may just have been busy. */
+  /**
+   * Tracks whether isolated processes work for this store. One miss is tolerated, because the machine may have been
+   * busy.
+   */
   readonly #isolation = new Reliability(1);
   readonly #simulation = new Reliability(0);
   readonly #confirmations: Confirmations;

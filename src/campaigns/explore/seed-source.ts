@@ -42,7 +42,7 @@ export interface SourceOptions {
    * other replicas once they lead (see follow-ups.ts).
    */
   readonly allowsTours?: boolean;
-  /** Set if seeds may use isolated processes. */
+  /** Chooses for each seed between the simulation and local processes in real time. Undefined if all are simulated. */
   readonly places?: SeedPlaces | undefined;
 }
 

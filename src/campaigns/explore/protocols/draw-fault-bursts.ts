@@ -57,8 +57,8 @@ export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): 
     base.pattern?.timeout ?? Math.max(minBurstPace, pace * random.fork('stretch').pick([1, 1, 1, 2, 3]));
   const own = random.fork('requests');
   const nemeses = drawBurstNemeses(widest, nodeCount, random.fork('nemeses'));
-  // If broadcasts trigger the kills, a bug needs many kills but only one operation per kill. Such runs are therefore
-  // longer and have a lower request rate.
+  // Some runs kill a node in the middle of a broadcast. A bug then needs many kills, but only one operation per kill,
+  // so these runs are longer and have a lower request rate.
   const dilution = canFollowBroadcasts(widest) ? 4 : 1;
   const attemptTimeout = base.attemptTimeout ?? rounded(scale * 2 ** (own.unit() - 0.5));
   return {

@@ -64,8 +64,9 @@ export function drawFocusedChurn(
 }
 
 /**
- * Draws quorum churn, and prefers timing under which the system claims to recover, so that stalls are detected too. If
- * that claim does not hold with `tuning` but holds with the mildest timing of the `mixed` search, uses the latter.
+ * Draws a run with quorum churn. A stall is detected only if the system guarantees recovery under the drawn timeouts
+ * and delays. If `tuning` voids that guarantee, this function tries the mildest timing of `--search mixed`, and uses it
+ * if the guarantee then holds.
  */
 function drawRecovering(base: PlanRequest, widest: Test, seed: number, tuning: ChurnTuning): PlanRequest | null {
   const recovers = (drawn: PlanRequest): boolean => recoveryGuarantee(withTimes(widest, drawn)).kind === 'guaranteed';
@@ -164,8 +165,9 @@ const drawLength = (widest: Test, random: Random): { readonly changes?: number }
   onlyConverges(widest) && random.chance(0.6) ? { changes: 4 + random.below(12) } : {};
 
 /**
- * Draws late, duplicated or lost messages, which require the `packets` nemesis. `--nemesis all` may omit that nemesis
- * to avoid false suspicions. Late duplicates are drawn even then, because they delay no heartbeat.
+ * Draws late, duplicated or lost messages, which normally require the `packets` nemesis. `--nemesis all` omits that
+ * nemesis if the system assumes that a live node is never suspected of having failed. Late duplicates are drawn even
+ * then, because they delay no heartbeat.
  */
 function drawLateMessages(base: PlanRequest, widest: Test, drawn: PlanRequest, random: Random): Partial<PlanRequest> {
   const { nemesis = [], pattern: { timeout: pace = 0 } = {}, network } = drawn;

@@ -33,7 +33,7 @@ export interface ChurnTuning {
    * per timeout become 4.5.
    */
   readonly exponent: number;
-  /** The candidates for `Scaling.spread`. */
+  /** Each run picks one of these values. Each timing option then varies randomly by up to that factor, up or down. */
   readonly spreads: readonly number[];
   /**
    * Each run draws a maximum for normal frame delays. This is the lowest maximum that can be drawn, as a multiple of

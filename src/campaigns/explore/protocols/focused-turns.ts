@@ -31,7 +31,7 @@ export interface Turn {
   readonly variesTimes?: boolean;
   /** The probability that clients retry for long enough to span several failovers. */
   readonly longRetries?: number;
-  /** See `ChurnTuning`. */
+  /** Sets the length of a run: the number of quorum changes is this value divided by the node count. */
   readonly length?: number;
   /** Workload options that replace the drawn ones, including `keys`. */
   readonly workload?: { readonly [name: string]: number };

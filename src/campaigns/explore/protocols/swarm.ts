@@ -88,8 +88,9 @@ function drawBeyondClockBound(base: PlanRequest, widest: Test, seed: number, pol
 
 function drawRequest(base: PlanRequest, widest: Test, seed: number, policy: SearchPolicy): PlanRequest {
   if (!policy.hasBursts || !allowsFaultBursts(base, widest)) return drawClassic(base, widest, seed);
-  // A system whose crashes interrupt broadcasts is vulnerable only briefly. Fault bursts that are triggered by
-  // broadcasts hit those moments far more often.
+  // If a crash can interrupt a broadcast, so that only some nodes get the message, the system is vulnerable only for a
+  // moment. Prefer fault bursts then, because they can trigger a kill on a broadcast, and so hit that moment far more
+  // often.
   const prefersBursts = canFollowBroadcasts(widest) && seeded(seed).fork('broadcasts').chance(policy.broadcastBursts);
   // Quorum churn must be able to take any node out of the majority, so it is ruled out if the claims assume that some
   // nodes stay up.

@@ -51,7 +51,7 @@ const fitAnyCount: ReadonlySet<string> = new Set([everything, 'none', 'stop', 'a
  */
 const odds = { kill: 0.3, power: 0.15, pause: 0.1, partition: 0.1 };
 
-/** Isolated processes cannot inject these faults. */
+/** The faults that need the simulation. They cannot be injected when the store runs as local processes in real time. */
 export const simulatedNemeses: readonly string[] = ['power', 'partition'];
 
 export const commandNemeses: readonly string[] = ['stop', 'admin', ...Object.keys(odds)];

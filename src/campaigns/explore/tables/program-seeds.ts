@@ -1,6 +1,6 @@
 /**
- * The kinds of seed for a node program, tuned with `npm run bench:rafts`. The network delivers some messages late, but
- * duplicates none.
+ * The kinds of run that a search of a node program rotates through, tuned with `npm run bench:rafts`. The network
+ * delivers some messages late, but duplicates none.
  */
 import { type Random, logUniform } from '../../../core/random.ts';
 import type { Settings } from '../../../core/options/settings.ts';
@@ -34,7 +34,10 @@ const quorumlessGuarantees: ReadonlySet<string> = new Set(['eventual', 'uniquene
 
 const hasQuorums = (test: Test): boolean => claimsOf(test).some(({ model }) => !quorumlessGuarantees.has(model));
 
-/** Quorum churn sends a call as soon as the last has completed. Nodes that answer locally would get far too many. */
+/**
+ * Quorum churn is limited to workloads that need a quorum. It sends each call as soon as the previous one completes, so
+ * a node that answers without asking its peers would get far too many calls.
+ */
 const quorums: Need = {
   what: 'a workload that requires quorums, such as lin-kv',
   isMet: ({ widest }) => hasQuorums(widest),
@@ -75,8 +78,9 @@ export const programSeeds: readonly SeedKind[] = [
 ];
 
 /**
- * Returns the program's timeout in milliseconds. Without quorums it counts as at most 2 s, because the nodes have a fixed
- * time to converge, and a backoff after long faults could use that up.
+ * Returns the program's longest timeout in milliseconds, to which fault durations are scaled. For a workload without
+ * quorums, such as gossip, it is capped at 2 s. Those nodes have a fixed time to converge, and their retry backoff
+ * after a long fault could exceed it.
  */
 export const programTimeout = (test: Test): number =>
   Math.min(hasQuorums(test) ? Infinity : 2000, longestTimeout(test.system.options, test.plan.systemOptions));
@@ -96,12 +100,15 @@ interface ProfileSettings {
   readonly hasLateInit?: boolean;
 }
 
-/** Returns a row that pairs a profile of quorum churn with the settings that its bugs need. */
+/**
+ * Defines a kind of run that combines a profile of quorum churn, such as `stale-reads`, with the cluster size, faults
+ * and network that expose the profile's bugs.
+ */
 function profiled(profile: ChurnPreset, settings: ProfileSettings): SeedKind {
   const { changes, odds, nodeCount = 3, keys, isHeavy = false } = settings;
   const draw: SeedKind['draw'] = (context, random) => ({
     ...churn(odds, profile, changes)(context, nodeCount, random.fork('faults')),
-    // Some wrong results come only after a failover, so the clients wait for several.
+    // Some wrong replies arrive only after a failover, so the clients wait long enough for several failovers.
     ...waitFor(context, 8),
     nodeCount: context.base.nodeCount ?? nodeCount,
     concurrency: context.base.concurrency ?? '24n',
@@ -121,8 +128,9 @@ function profiled(profile: ChurnPreset, settings: ProfileSettings): SeedKind {
 function plain(drawFaults: DrawFaults): SeedKind['draw'] {
   return (context, random) => {
     const { base, widest, pace } = context;
-    // Bugs in gossip may need several hops, and long delays could use up its time to converge. With quorums, the load is
-    // doubled, because followers may refuse the calls that they get.
+    // With quorums, double the load, because followers may refuse their calls. Without quorums, as in gossip, prefer
+    // larger clusters, because a bug may need several hops. Also keep delays short there, so that the nodes can
+    // converge in time.
     const [sizes, maxHold, load] = hasQuorums(widest)
       ? [[3, 3, 3, 3, 3, 3, 3, 3, 4, 5], 60, 2]
       : [[3, 3, 4, 5, 5], 0.3, 1];

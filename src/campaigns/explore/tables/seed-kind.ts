@@ -1,4 +1,7 @@
-/** The type of a row in a table of seeds, and the function that assigns the rows to seeds. */
+/**
+ * Defines the kinds of run that a search rotates through, such as `partitions` or `crashes`, and assigns one to each
+ * seed.
+ */
 import type { Random } from '../../../core/random.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
 import type { Test } from '../../../run/plan/plan.ts';
@@ -9,7 +12,7 @@ import type { SearchPolicy } from '../../searches.ts';
 export interface SearchContext {
   /** The user's request. A seed draws only what this leaves open. */
   readonly base: PlanRequest;
-  /** That request on the largest cluster, so that it has every nemesis that a seed may use. */
+  /** The user's request, planned for the largest cluster, so that it includes every nemesis that any seed may use. */
   readonly widest: Test;
   /** One test for each workload that a seed may draw. The first is `widest`. */
   readonly workloads: readonly Test[];
@@ -42,13 +45,14 @@ export interface SeedKind {
 
 export interface SeedRotation {
   readonly kindOf: (seed: number) => SeedKind;
-  /** All rows of the table. `lacks` is the first unmet need of a row that no seed gets. */
+  /** All kinds of run. If the search skips one, `lacks` names what is missing, such as `at least 3 nodes`. */
   readonly rows: readonly { readonly name: string; readonly lacks: string | undefined }[];
 }
 
 /**
- * Keeps the rows whose needs are met, and cycles through them, so that a short search sees many kinds. A cycle makes
- * several passes over the table, and each row takes part in `weight` of them. At least one row must always be left.
+ * Assigns the kinds of run in `table` to seeds in rotation, and skips those whose preconditions are not met. A kind
+ * occurs `weight` times per rotation. These occurrences are spread out, so that even a short search sees many kinds. At
+ * least one kind must always be possible.
  */
 export function rotateKinds(table: readonly SeedKind[], context: SearchContext): SeedRotation {
   const rows = table.map((kind) => ({ ...kind, lacks: kind.needs.find(({ isMet }) => !isMet(context))?.what }));

@@ -1,6 +1,7 @@
 /**
- * The needs and the draws that the seeds of node programs and stores have in common. A virtual second of such a system
- * costs far more CPU time than one of a protocol, so its runs have few nodes, few faults and few operations.
+ * Preconditions and random choices that the searches of node programs and of stores share. Simulating a second of a
+ * real process costs far more CPU time than simulating a built-in protocol, so these runs have few nodes, faults and
+ * operations.
  */
 import { namesVariant } from '../../../core/options/nemesis-list.ts';
 import { type Random, logUniform } from '../../../core/random.ts';
@@ -61,13 +62,19 @@ export const churnNeeds: readonly Need[] = [
   },
 ];
 
-/** The need of long faults. A given timeout asks for short faults, unless `needs`, those of bursts, rule them out. */
+/**
+ * The precondition for seeds with long faults. `--fault-pattern timeout=...` asks for short faults, so it rules out
+ * long ones, unless short faults are impossible. `needs` are the preconditions of short faults.
+ */
 export const noGivenTimeout = (needs: readonly Need[]): Need => ({
   what: 'a search without --fault-pattern',
   isMet: (context) => context.base.pattern === undefined || needs.some(({ isMet }) => !isMet(context)),
 });
 
-/** Quorum churn. By default, it has a few quorum changes, and the seed determines its profile. */
+/**
+ * Draws a run with quorum churn: faults that keep only a bare majority working, and keep changing its members. By
+ * default, the run has 4 to 8 such changes, and the seed determines its profile.
+ */
 export const churn =
   (odds?: Odds, profile?: ChurnPreset, maxChanges?: number): DrawFaults =>
   ({ base, widest, pace }, _nodeCount, random) => {
@@ -94,7 +101,7 @@ export const bursts =
     timeLimit: base.timeLimit ?? rounded(10 * pace),
   });
 
-/** Long faults, which use each nemesis with this probability. */
+/** Draws a run with long faults. Each nemesis is included with the given probability. */
 export const longFaults =
   (probability: number): DrawFaults =>
   ({ base, widest, pace }, nodeCount, random) => {
@@ -108,7 +115,10 @@ export const longFaults =
     };
   };
 
-/** Returns the timeouts of clients that wait for this many paces, unless the user has set the timeouts. */
+/**
+ * Returns the client timeouts for a wait of `paces` times `context.pace`, which is a store's failover time or a
+ * program's longest timeout. Keeps any timeout that the user has set.
+ */
 export function waitFor({ base, widest, pace }: SearchContext, paces: number): Partial<PlanRequest> {
   const { attemptTimeout } = defaultsForSystem(widest.system, widest.plan);
   const wait = Math.max(attemptTimeout, rounded(Math.max(pace, Math.min(paces * pace, maxWait))));
@@ -121,8 +131,8 @@ export const drawRate = ({ pace }: SearchContext, load: number, random: Random):
   rounded((load * logUniform(6, 15, random.fork('rate'))) / Math.min(pace, 2));
 
 /**
- * Draws the network's delay, which is at most `maxPaces`. `drawTrouble` adds late or lost messages. Those are packet
- * faults, so they need the nemesis `packets`.
+ * Draws the network's settings. `maxPaces` limits the delay, as a fraction of `context.pace`. `drawTrouble` adds late
+ * or lost messages, and is used only if the search may use the nemesis `packets`.
  */
 export function drawNetwork(
   { base, widest, pace }: SearchContext,

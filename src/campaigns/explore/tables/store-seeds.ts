@@ -1,7 +1,7 @@
 /**
- * The kinds of seed for a store. Most use `--fault-pattern failovers`, because the bugs of consensus libraries hide in the
- * moments around a change of leader. The nemeses of such a seed decide which scenarios it plays (see
- * run/schedule/failovers/).
+ * The kinds of run that a search of a store rotates through. Most use `--fault-pattern failovers`, because consensus
+ * libraries tend to have bugs around leader changes. Such a run plays scenarios, which are short sequences of faults
+ * around one leader change. Its nemeses decide which scenarios are possible (see run/schedule/failovers/).
  */
 import { type NemesisList, includesAll, namesVariant, withoutVariant } from '../../../core/options/nemesis-list.ts';
 import { type Random, logUniform } from '../../../core/random.ts';
@@ -118,7 +118,7 @@ export const storeSeeds: readonly SeedKind[] = [
     ...failovers({ uses: ['pause', 'packets'], required: 'pause', isPatient: true, keepsUsual: 1, paces: 24 }),
   },
   { name: 'clock-back', weight: 3, ...scenarios(clockBack) },
-  // A user who fails on clock delays is looking for them.
+  // With `--fail-on clock`, the user is looking for stalls after a clock is set back, so run more of those seeds.
   { name: 'more-clock-back', weight: 4, ...scenarios(clockBack, failsOnClock) },
   { name: 'recoveries', weight: 3, ...scenarios({ odds: recoveryOdds, paces: 16 }, noElections) },
   { name: 'transactions', weight: 4, needs: [anyFaults, transactions], draw: heavyLoad(hasTransactions) },
@@ -131,24 +131,33 @@ const modestClients = 8;
 const maxRate = 50;
 
 interface FailoverSettings {
-  /** The nemeses that the row needs and always selects, besides `partition`. Their scenarios are drawn at random. */
+  /**
+   * The nemeses that this kind of run requires and always selects, besides `partition`. The scenarios that use them are
+   * still drawn at random.
+   */
   readonly uses?: readonly string[];
   readonly odds?: Odds;
   /** The nemesis that must inject a fault for the seed to be conclusive. Default: `partition`. */
   readonly required?: string;
   /** The choices for the number of nodes, unless the user has set it. Default: 3. */
   readonly nodeCounts?: readonly number[];
-  /** The choices for the number of clients per node, which limits the writes that a cut-off leader gets. Default: 8. */
+  /**
+   * The choices for the number of clients per node. With more clients, an isolated leader receives more writes.
+   * Default: 8.
+   */
   readonly clients?: readonly number[];
   /** Whether the clients always wait for a long time, instead of only in some seeds. */
   readonly isPatient?: true;
-  /** The probability of the usual workload. Only `register` lets a scenario choose the key that it reads. Default: 0.75. */
+  /**
+   * The probability of using the store's default workload instead of another. Some scenarios choose which key to read,
+   * and only the workload `register` allows that. Default: 0.75.
+   */
   readonly keepsUsual?: number;
-  /** For how long new scenarios start, in multiples of the time of a failover. */
+  /** The length of the period in which new scenarios may start, as a multiple of the store's failover time. */
   readonly paces: number;
 }
 
-/** Returns the needs and the draw of a row with `--fault-pattern failovers`. */
+/** Defines a kind of run with `--fault-pattern failovers`. It applies only to a store that replaces a failed leader. */
 function failovers(settings: FailoverSettings, ...needs: readonly Need[]): Pick<SeedKind, 'needs' | 'draw'> {
   return scenarios(settings, elections, ...needs);
 }
@@ -196,7 +205,10 @@ function withSecondRecovery(drawn: Partial<PlanRequest>, context: SearchContext,
   return { ...drawn, secondRecovery: mayCallAdmin ? 'all' : 'restart', set: { ...drawn.set, ...deletes } };
 }
 
-/** Keeps the store's usual workload with this probability. Otherwise draws one whose claim covers faults. */
+/**
+ * Uses the store's default workload with the probability `keepsUsual`. Otherwise picks another workload whose guarantee
+ * must hold during faults.
+ */
 function duringFaults(keepsUsual: number, draw: SeedKind['draw']): SeedKind['draw'] {
   return withWorkload(([usual, ...rest], random) => {
     const claimed = rest.filter(isClaimedDuringFaults);
@@ -241,7 +253,8 @@ function drawFailovers(settings: FailoverSettings, context: SearchContext, rando
     anyNemesis(name).isMet(context) && random.fork(name).chance(probability) ? name : [],
   );
   const nemesis = [...new Set(['partition', ...uses, ...added])];
-  // Many clients leave many outcomes unknown, which only the checker of registers copes with. Stores without terms, such
+  // Allow many clients only with the workload `register`, because only its checker copes with the many indeterminate
+  // operations. Also require `failsOver`, which is set only for stores that report election terms. Other stores, such
   // as ZooKeeper and PostgreSQL, have low connection limits.
   const maxClients = measured.failsOver && widest.plan.workload === 'register' ? Infinity : modestClients;
   // A deposed leader may acknowledge a write only after its partition has healed, so some clients wait that long.
@@ -262,8 +275,8 @@ function drawFailovers(settings: FailoverSettings, context: SearchContext, rando
 }
 
 /**
- * Returns the nemeses that seeds with failovers add to `--nemesis all`. For `test`, `all` leaves them out, because they
- * are of little use at random times.
+ * Returns the extra nemeses, such as `admin`, that `--nemesis all` includes in runs with failover scenarios. `harness
+ * test` leaves them out of `all`, because they are of little use at random times.
  */
 export const listAddedNemeses = (request: PlanRequest, { system, plan }: Test): NemesisList =>
   includesAll(request.nemesis)
@@ -274,7 +287,7 @@ export const listAddedNemeses = (request: PlanRequest, { system, plan }: Test): 
       ]
     : [];
 
-/** The need that the search may use at least one of these nemeses or variants. */
+/** Returns a precondition that holds if the search may use at least one of these nemeses or variants. */
 function anyNemesis(...names: readonly string[]): Need {
   const isMet = ({ base, widest }: SearchContext): boolean => {
     const { nemeses } = widest.plan;
@@ -295,14 +308,17 @@ const listNamedWithoutScenario = ({ base, widest }: SearchContext): Test['select
       variants.length > 0 && base.nemesis?.includes(name) && !scenarioNemeses.includes(name),
   );
 
-/** Draws long faults that include a nemesis which the user has named, and which the other rows rarely use. */
+/** Draws long faults that include a nemesis from `--nemesis`, such as `clock`, that most other kinds of run omit. */
 function drawNamedFaults(context: SearchContext, nodeCount: number, random: Random): Partial<PlanRequest> {
   const faults = longFaults(0.3)(context, nodeCount, random);
   const named = drawOneOf(listNamedWithoutScenario(context), faults.nemesis ?? [], context, nodeCount, random);
   return { ...faults, nemesis: [...(faults.nemesis ?? []), ...named] };
 }
 
-/** Completes these faults with a random cluster size, load and network, and with the nemeses that run beside them. */
+/**
+ * Draws a whole run around the faults of `drawFaults`: the cluster size, the load, the network, and further nemeses
+ * such as `membership` and `admin`.
+ */
 function plain(drawFaults: DrawFaults): SeedKind['draw'] {
   return duringFaults(0.4, (context, random) => {
     const { base, widest } = context;
@@ -350,7 +366,7 @@ function drawLoad(context: SearchContext, keys: ReadonlyMap<string, number>, ran
   const { base, widest } = context;
   const given = userSettings(base, widest);
   const options = random.fork('store options');
-  // A read of all keys would exceed the length that the user allows.
+  // If the user has set `max-txn-length`, turn off the transactions that read all keys, which would exceed it.
   const shape = 'max-txn-length' in given.workload ? new Map([...keys, ['read-all-fraction', 0]]) : keys;
   return {
     ...waitFor(context, 1),
@@ -360,8 +376,9 @@ function drawLoad(context: SearchContext, keys: ReadonlyMap<string, number>, ran
     set: {
       ...base.set,
       ...drawWorkload(given.workload, widest, shape, random.fork('knobs')),
-      // Most seeds draw nearly all `explored` options, because they work together: a follower needs a snapshot only if
-      // the threshold is low and few entries are kept. The other seeds test the defaults.
+      // Most seeds vary nearly all of the store's `explored` options at once, because some code needs a combination.
+      // For example, a follower gets a snapshot only if snapshots are frequent and few log entries are kept. The other
+      // seeds test the defaults.
       ...(!options.chance(0.15) && drawSystem(given.system, widest, options, 0.1)),
     },
   };
