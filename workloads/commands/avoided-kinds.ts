@@ -13,8 +13,8 @@ export const isAvoided = (syntax: CommandSyntax, avoided: readonly string[], com
 
 /**
  * Returns an error if a name in `--set avoid` is not in `kinds`, for example because it is misspelled. If `kinds` is
- * empty, every name is accepted. Iterating over `kinds` may generate random commands, so the loop stops once it has
- * found all names.
+ * empty, every name is accepted. `kinds` may be a slow generator, which draws random commands to learn their kinds.
+ * The loop therefore stops once it has found all names.
  */
 export function checkAvoided(avoided: readonly string[], kinds: Iterable<string>): Error | undefined {
   if (avoided.length === 0) return undefined;

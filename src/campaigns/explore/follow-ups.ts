@@ -25,7 +25,7 @@ export function planFollowUp(
   if (lostCommitAfter !== undefined && drawn.pattern?.name === 'churn')
     return { ...drawn, timeLimit: lostCommitAfter, liveness: false, recoveryTime: undefined, stallTime: undefined };
   // The replicas may differ without any client noticing. The liveness check can expose that, because it cuts off each
-  // leader in turn and reads from the next. It does so only if the run has partitions and its leader has changed.
+  // leader in turn and reads from the next. Add that check only to a run with partitions and a change of leader.
   const gainsTour = drawn.liveness !== true && drawn.nemesis?.includes('partition') === true && leaderChanges > 0;
   return hasDifferingReplicas && allowsTours && gainsTour ? { ...drawn, liveness: true } : null;
 }

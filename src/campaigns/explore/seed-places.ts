@@ -48,8 +48,8 @@ class Reliability {
   #misses = 0;
 
   /**
-   * A miss is a run that gets no verdict in this environment. The search stops using the environment once it has had more than
-   * `toleratedMisses` misses, and more misses than runs with a verdict.
+   * The search stops using the environment once it has had more than `toleratedMisses` misses, and more misses than runs
+   * with a verdict.
    */
   constructor(toleratedMisses: number) {
     this.#toleratedMisses = toleratedMisses;

@@ -101,7 +101,10 @@ async function prepareSearch(setup: Setup, signal: AbortSignal): Promise<Prepara
   };
 }
 
-/** Returns null if a failover of the store can be observed. */
+/**
+ * Returns the reason why harness cannot observe the store's failovers, or null if it can. `system.leadership` is set only
+ * if the store has no leader, or does not report it.
+ */
 function explainNoFailover({ system, plan }: Test): string | null {
   if (plan.nodes.length < 3) return 'failovers are measured only with at least 3 nodes';
   return system.leadership === undefined ? null : 'the store does not define status';

@@ -113,7 +113,10 @@ export const explainRefusal = (status: EntryStatus): string | undefined =>
 
 export class OpenEntries {
   readonly #entries: readonly Entry[];
-  /** The result of each replay, so that the cells of a matrix share it. */
+  /**
+   * For each known failure that was replayed, the reason not to tolerate it, or undefined if the bug is still there. The
+   * cells of a matrix share these results, so that each script is replayed only once.
+   */
   readonly #refusals = new Map<string, Promise<string | undefined>>();
 
   /** @throws UsageError for a malformed entry. */

@@ -131,8 +131,8 @@ async function runSimulated(
     campaign.onResult(result, totals);
   };
   const { requestFor, overdue, isolates, runSeed = (seed, run) => run({ request: requestFor(seed) }) } = campaign;
-  // Abort the remaining seeds once the verdict is final. On isolated processes, many run at once, and each might
-  // otherwise spend time on confirming a failure of its own.
+  // Abort the remaining seeds once the verdict is final. Outside the simulation, many seeds run at the same time, and
+  // each might otherwise spend time on confirming a failure of its own.
   const complete = new AbortController();
   const onComplete = isolates && (() => complete.abort());
   const stop = AbortSignal.any([signal, complete.signal]);

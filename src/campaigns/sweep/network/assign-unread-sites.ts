@@ -22,8 +22,8 @@ interface Occurrence {
 }
 
 /**
- * A group of messages of similar size. The group is split by several sizes in turn, such as that of the request and
- * that of the reply. `path` has the index of the size range that these messages fell into at each split.
+ * A group of messages of similar size. Messages are grouped in steps, for example first by the size of the request, and
+ * then by the size of the reply. `path` is then `[2, 0]` for the third range of requests and the first range of replies.
  */
 interface Part<T> {
   readonly members: readonly [T, ...T[]];

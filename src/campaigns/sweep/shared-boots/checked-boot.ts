@@ -31,7 +31,10 @@ export interface CheckedRecord extends CaseRecord {
 
 export interface CheckedBoot extends Pick<Boot, 'run' | 'request' | 'isOutgrown'> {
   readonly records: readonly CheckedRecord[];
-  /** Whether the cases without `isSuspect` passed a separate check. If so, they pass even if the whole run failed. */
+  /**
+   * One run tests several cases, so its failure does not condemn them all. This is true if the cases that are not
+   * suspected of the failure were checked on their own, and passed.
+   */
   readonly areOthersChecked: boolean;
 }
 

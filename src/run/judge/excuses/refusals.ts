@@ -27,7 +27,8 @@ export function excuseAfterRefusals(
   const [first] = refusals;
   if (first === undefined) return { models, findings, notes: [] };
   const violated = violatedSince(models, first.at);
-  // An availability finding is always excused, because it covers the whole run.
+  // Excuse what happened after the first refused system call. Availability is measured over the whole run, which
+  // includes that time, so it is excused too.
   const excused = findings.filter(({ kind, at }) => at >= first.at || kind === 'availability');
   return {
     models: models.map((one) => (violated.includes(one) ? { ...one, judged: false } : one)),
