@@ -108,10 +108,24 @@ const facts: DiskBugFacts = {
   operations: [write(99, 'k1'), write(210, 'k2', 'disk full'), write(220, 'k3')],
   logs: [log('cannot save'), log('starting', 'fatal: bad index')],
   sources: { 'admin.compact': "(client) => client.send('COMPACT')" },
+  passwords: [],
 };
 
 it('reports a node that does not start again, keeps all text literal, and hides credentials', () => {
   expect(formatBugReport(facts)).toMatchSnapshot();
+});
+
+it("masks the store's password wherever the report quotes it", () => {
+  const report = formatBugReport({
+    ...facts,
+    starts: [{ node, folder: '/tmp/data/n1', command: ['db', '-wsunshine'], files: { conf: 'login sunshine' } }],
+    operations: [write(210, 'k2', 'denied sunshine')],
+    logs: [log('cannot save'), log('fatal: cannot bind with sunshine')],
+    sources: { client: "() => bind('admin', 'sunshine')" },
+    passwords: ['sunshine'],
+  });
+  expect(report).not.toContain('sunshine');
+  expect(report.match(/\[redacted\]/g)).toHaveLength(5);
 });
 
 describe('the strace recipe', () => {

@@ -11,10 +11,11 @@ import { clip } from '../wording.ts';
 import type { CallEffect } from '../../src/core/observed/disk-calls.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { groupBy } from '../../src/core/group-by.ts';
-import { hideCredentials } from '../../src/core/hide-credentials.ts';
 import { isErrorLine } from '../../src/core/logs/log-message.ts';
 import type { MessageEffect } from '../../src/core/observed/messages.ts';
 import { formatExactTime } from '../../src/core/time-format.ts';
+import { hidePasswords } from '../../src/report/passwords.ts';
+import { hideSecrets } from '../../src/report/private-text.ts';
 import type { FaultReport } from '../../src/report/run-report.ts';
 import { quoteLiteral } from '../../src/core/shell-quote.ts';
 import type {
@@ -97,7 +98,10 @@ function formatNetworkReport(facts: NetworkBugFacts): string {
     '## Steps',
     ...describeStarts(facts),
     `These are the calls of the test's clients (\`process N\`), and the messages of the services without their data. \`←\` marks the reply to a request. ${requestCaveat}`,
-    codeBlock(formatRequest(request, limits.minFolded), 'text'),
+    codeBlock(
+      formatRequest(request, limits.minFolded).map((line) => hidePasswords(line, facts.passwords)),
+      'text',
+    ),
     ...Array.from(
       effects,
       (effect) => `To inject the fault by hand, put a TCP proxy between the two hosts, and ${recipes[effect]}.`,
@@ -135,11 +139,14 @@ function formatDiskReport(facts: DiskBugFacts): string {
     '## Steps',
     ...describeStarts(facts),
     describeWorkload(facts),
-    textBlock(listSteps(facts)),
+    textBlock(facts, listSteps(facts)),
     '## The disk call',
     `The calls of ${hit.node} that change the disk, around the fault, with paths in its ${facts.starts.some(({ folder }) => folder === '') ? 'container' : 'data folder'}:`,
-    textBlock(around.map((call) => `${formatExactTime(call.at)}  ${describeCall(call)}`)),
-    ...(frames.length === 0 ? [] : ['The stack of the call, innermost first:', textBlock(frames)]),
+    textBlock(
+      facts,
+      around.map((call) => `${formatExactTime(call.at)}  ${describeCall(call)}`),
+    ),
+    ...(frames.length === 0 ? [] : ['The stack of the call, innermost first:', textBlock(facts, frames)]),
     ...describeLogs(facts),
     '## Injecting the fault with strace',
     ...describeStrace(facts),
@@ -147,19 +154,22 @@ function formatDiskReport(facts: DiskBugFacts): string {
   ].join('\n\n')}\n`;
 }
 
-const textBlock = (lines: readonly string[]): string =>
+const hide = ({ passwords }: CaseFacts, text: string): string => hideSecrets(hidePasswords(text, passwords));
+
+const textBlock = (facts: CaseFacts, lines: readonly string[]): string =>
   codeBlock(
-    lines.map((line) => clip(hideCredentials(line).replaceAll('\t', '  '), limits.width)),
+    lines.map((line) => clip(hide(facts, line).replaceAll('\t', '  '), limits.width)),
     'text',
   );
 
-const sourceBlock = (text: string, language = ''): string =>
-  codeBlock(hideCredentials(text).replaceAll('\t', '  ').trimEnd().split(/\r?\n/), language);
+const sourceBlock = (facts: CaseFacts, text: string, language = ''): string =>
+  codeBlock(hide(facts, text).replaceAll('\t', '  ').trimEnd().split(/\r?\n/), language);
 
 function describeResult({
   report,
   claims,
   survivesPowerLoss,
+  passwords,
 }: CaseFacts): Record<'title' | 'seen' | 'expected', string> {
   const {
     outcome,
@@ -167,6 +177,7 @@ function describeResult({
     refusedToStart = [],
     faults,
   } = report;
+  const quote = (text: string): string => escapeMarkdown(hidePasswords(text, passwords));
   const guarantee = `The test assumes ${claims.length === 0 ? '' : `the guarantee ${claims.map(codeSpan).join(' and ')}, and `}that acknowledged writes survive ${survivesPowerLoss ? 'a power loss' : 'a kill'}.`;
   if (outcome.exitCode === 1) {
     const lost = incident?.lostWrites?.count ?? 0;
@@ -175,7 +186,7 @@ function describeResult({
     const [sentence = ''] = (incident?.summary ?? outcome.headline).split('\n');
     return {
       title: escapeMarkdown(incident?.anomaly ?? 'failure'),
-      seen: formatNames(sentence) + extent,
+      seen: formatNames(hidePasswords(sentence, passwords)) + extent,
       expected: guarantee,
     };
   }
@@ -190,16 +201,16 @@ function describeResult({
   if (asserted !== undefined)
     return {
       title: 'failed assertion',
-      seen: `${escapeMarkdown(asserted.text)} No loss of data was seen after the restart.`,
+      seen: `${quote(asserted.text)} No loss of data was seen after the restart.`,
       expected: 'The assertion holds. This is a bug only if it is meant to hold after such a fault too.',
     };
   const crashed = faults.flatMap(({ effects = [] }) =>
     effects.filter((one): one is Reaction => one.kind === 'crashed'),
   );
-  if (crashed.length === 0) return { title: 'no failure', seen: escapeMarkdown(outcome.headline), expected: guarantee };
+  if (crashed.length === 0) return { title: 'no failure', seen: quote(outcome.headline), expected: guarantee };
   return {
     title: 'crash',
-    seen: `${crashed.map(({ text }) => escapeMarkdown(text)).join(' ')} No loss of data was seen after the restart.`,
+    seen: `${crashed.map(({ text }) => quote(text)).join(' ')} No loss of data was seen after the restart.`,
     expected: 'The node does not crash, neither at the fault nor during its recovery. It may exit deliberately.',
   };
 }
@@ -231,7 +242,8 @@ function formatStart({
   return [`mkdir -p ${folder} && ${isRelative === true ? '' : `cd ${folder} && `}${words}`];
 }
 
-function describeStarts({ starts, isProgram, isPrepared, sources }: CaseFacts): readonly string[] {
+function describeStarts(facts: CaseFacts): readonly string[] {
+  const { starts, isProgram, isPrepared, sources } = facts;
   const how = starts.some(({ service }) => service !== undefined)
     ? 'the Compose project with empty volumes'
     : 'each node in a shell of its own, with an empty data folder';
@@ -248,11 +260,11 @@ function describeStarts({ starts, isProgram, isPrepared, sources }: CaseFacts): 
       : ` Save ${scripts.map(codeSpan).join(' and ')} from the end of this report, and adjust the path.`;
   return [
     `Start ${how}.${again}${save} The run itself had other folders and addresses, on a private network.${protocol}`,
-    sourceBlock(starts.flatMap(formatStart).join('\n'), 'sh'),
+    sourceBlock(facts, starts.flatMap(formatStart).join('\n'), 'sh'),
     ...starts.flatMap(({ folder, node, files = {} }) =>
       Object.entries(files).flatMap(([path, text]) => [
         `Before that, ${node} needs ${codeSpan(`${folder || '/data'}/${path}`)}:`,
-        sourceBlock(text),
+        sourceBlock(facts, text),
       ]),
     ),
   ];
@@ -379,7 +391,8 @@ function describeCall({ systemCall, site: { call }, path, target, size, start, e
   return `${systemCall || call} ${path || '.'}${details[call]}${outcome === undefined ? '' : `  <-- ${outcome}`}`;
 }
 
-function describeLogs({ logs, report, hit }: CaseFacts): readonly string[] {
+function describeLogs(facts: CaseFacts): readonly string[] {
+  const { logs, report, hit } = facts;
   const empty: IncarnationLog = { lines: [], ending: [] };
   const [first = empty, ...later] = logs;
   const hasEnded = report.faults.some(({ effects = [] }) =>
@@ -403,7 +416,7 @@ function describeLogs({ logs, report, hit }: CaseFacts): readonly string[] {
   ] as const;
   const node = report.refusedToStart?.[0] ?? hit.node;
   const shown = excerpts.flatMap(([when, lines]) =>
-    lines.length === 0 ? [] : [`From the log of ${node} ${when}:`, textBlock(lines)],
+    lines.length === 0 ? [] : [`From the log of ${node} ${when}:`, textBlock(facts, lines)],
   );
   return shown.length === 0 ? [] : ['## Log', ...shown];
 }
@@ -419,11 +432,12 @@ function excerptClient(code: string, names: ReadonlySet<string>): string {
   return members.flatMap(([text, , name = '']) => (names.has(name) ? text : [])).join('\n');
 }
 
-function describeSources({ sources, operations, isProgram }: CaseFacts): readonly string[] {
+function describeSources(facts: CaseFacts): readonly string[] {
+  const { sources, operations, isProgram } = facts;
   const called = new Set(operations.map(({ f }) => f));
   const blocks = Object.entries(sources).flatMap(([name, code]) => {
     const excerpt = name === 'client' && code.split('\n').length > maxFunctionLines ? excerptClient(code, called) : '';
-    return [`${codeSpan(name)}${excerpt === '' ? '' : ', in part'}:`, sourceBlock(excerpt || code)];
+    return [`${codeSpan(name)}${excerpt === '' ? '' : ', in part'}:`, sourceBlock(facts, excerpt || code)];
   });
   const about = isProgram
     ? 'This is the program under test.'

@@ -32,7 +32,7 @@ const setupOf = (starts: readonly NodeSetup[], composeFiles: readonly string[] =
 
 const lines = ['n1> push a 1', '(stop n1)', '(start n1)', '(take dumps)'];
 const format = (steps: Partial<CommandSteps>, more: Partial<Run> = {}): string =>
-  formatCommandReport({ ...run, ...more }, { lines, ...steps });
+  formatCommandReport({ ...run, ...more }, { lines, ...steps }, (text) => text.replaceAll('sunshine', '[redacted]'));
 
 test('without a script, the report has the start of each node and the code of the test', () => {
   expect(format({ rule: 'replicas', setup: setupOf([start('n1'), start('n2')]) })).toMatchSnapshot();
@@ -65,4 +65,23 @@ test.each([
   ['undecided', 'could not tell'],
 ] as const)('the report says that its script had the outcome %s', (scriptOutcome, text) => {
   expect(format({ script: 'exit 1', scriptOutcome })).toContain(text);
+});
+
+test('a password is masked in the steps, in the quoted log and in a race', () => {
+  const findings = [{ kind: 'exit', node: 'n1', at: 0, text: 'n1 crashed: cannot bind with sunshine' }];
+  const report = format({ lines: ['login sunshine'] }, { findings });
+  expect(report).toContain('cannot bind with [redacted]');
+  expect(report).toContain('login [redacted]');
+  const race = {
+    setup: ['login sunshine'],
+    sessions: ['A'],
+    steps: [],
+    orders: [{ order: [], subject: 'sunshine', serial: 'sunshine', race: 'sunshine' }],
+    data: ['user: sunshine'],
+    hits: 1,
+    runs: 1,
+  };
+  const raceReport = format({}, { commandEvidence: { breach: { race } } } as unknown as Run);
+  expect(raceReport).toContain('user: [redacted]');
+  expect(raceReport).not.toContain('sunshine');
 });

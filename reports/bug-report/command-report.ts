@@ -14,6 +14,9 @@ import { codeSpan } from '../rows/markdown.ts';
 
 type Run = Pick<RunReport, 'plan' | 'versions' | 'outcome' | 'incidents' | 'models' | 'findings' | 'commandEvidence'>;
 
+/** Masks the store's passwords in a text. */
+type Hide = (text: string) => string;
+
 /** Formats a fenced code block. Unlike `codeBlock`, it keeps tabs, because readers save these blocks as files. */
 function block(text: string, language = 'text'): string {
   const body = printableLines(text.replaceAll('\r\n', '\n').replace(/\n$/, ''));
@@ -42,7 +45,7 @@ const scriptOutcomes = {
   none: 'harness has not run this script.',
 };
 
-export function formatCommandReport(run: Run, steps: CommandSteps): string {
+export function formatCommandReport(run: Run, steps: CommandSteps, hide: Hide = (text) => text): string {
   const { plan, versions, incidents } = run;
   const { lines, script, scriptOutcome = 'none', setup } = steps;
   const race = run.commandEvidence?.breach?.race;
@@ -51,10 +54,10 @@ export function formatCommandReport(run: Run, steps: CommandSteps): string {
   return `${[
     `# ${codeSpan(`${store}: ${incidents[0]?.anomaly ?? 'failure'}`)}`,
     `${version === undefined ? 'The store did not report its version.' : `The version is ${codeSpan(version)}.`} The test tool harness observed this failure${traitsOf(plan.environment).simulatesHardware ? ' while running the unmodified programs with a simulated clock, network and disk' : ''}. The cause was not analyzed.`,
-    ...describeResult(run, steps),
+    ...describeResult(run, steps, hide),
     '## Steps',
     `Start ${pluralize(plan.nodes.length, 'node')} without data${setup?.starts[0] === undefined ? '' : ', as the section Setup shows'}. ${race === undefined ? explainSteps(steps) : 'The test called its hook `reset` before each run of the race.'}`,
-    ...(race === undefined ? [block(hidePaths(lines.join('\n')))] : describeRace(race)),
+    ...(race === undefined ? [block(hidePaths(hide(lines.join('\n'))))] : describeRace(race, hide)),
     ...(script === undefined
       ? []
       : [
@@ -72,9 +75,9 @@ const tableRow = (cells: readonly string[]): string =>
 const table = (header: readonly string[], rows: readonly (readonly string[])[]): string =>
   [header, header.map(() => '---'), ...rows].map(tableRow).join('\n');
 
-const code = (text: string): string => codeSpan(hidePaths(text));
-
-function describeRace(race: RaceEvidence): readonly string[] {
+function describeRace(race: RaceEvidence, hide: Hide): readonly string[] {
+  const clean = (text: string): string => hidePaths(hide(text));
+  const code = (text: string): string => codeSpan(clean(text));
   const { setup, sessions, steps, orders, data } = race;
   const lanes = steps.map((step) =>
     sessions.map((_, session) => (session === step.session ? code(formatStep(step)) : '')),
@@ -86,14 +89,14 @@ function describeRace(race: RaceEvidence): readonly string[] {
     code(seen),
   ]);
   return [
-    ...(setup.length === 0 ? [] : ['First send these commands:', block(hidePaths(setup.join('\n')))]),
+    ...(setup.length === 0 ? [] : ['First send these commands:', block(clean(setup.join('\n')))]),
     `${describeStart(race)} ${describeRate(race)}`,
     table(
       sessions.map((name) => `Session ${name}`),
       lanes,
     ),
     'The data was then:',
-    block(hidePaths(data.join('\n')) || 'none'),
+    block(clean(data.join('\n')) || 'none'),
     ...(orders.length === 0
       ? []
       : [
@@ -103,7 +106,11 @@ function describeRace(race: RaceEvidence): readonly string[] {
   ];
 }
 
-function describeResult({ models, findings, incidents, outcome }: Run, { rule }: CommandSteps): readonly string[] {
+function describeResult(
+  { models, findings, incidents, outcome }: Run,
+  { rule }: CommandSteps,
+  hide: Hide,
+): readonly string[] {
   const refutation = models.find(({ valid }) => valid === false)?.refutation;
   // If a node crashed, quote the description of the crash, because it ends with the last lines of the node's log.
   const crash = findings.find(({ kind }) => exitFindings.includes(kind));
@@ -117,7 +124,7 @@ function describeResult({ models, findings, incidents, outcome }: Run, { rule }:
   return [
     '## Seen',
     ...(seen.length > 0 ? seen : [incidents[0]?.sentence ?? outcome.headline]).map((text) =>
-      block(hidePrivateText(text)),
+      block(hidePrivateText(hide(text))),
     ),
     '## Expected',
     expected.join(' ') || 'The store keeps its data, and keeps serving.',

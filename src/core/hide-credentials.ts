@@ -13,27 +13,12 @@ const mask = '[redacted]';
 const assignment =
   /(["']?)(?<![\w-])([\w-]+)(["']? *[:=] *|["'], *(?=["'])|["']? +(?![:=]))(?=("[^"\n]*"|'[^'\n]*'|[^\s"',;()]+(?![^\s"',;)])))/g;
 
-const isCredential = (name: string): boolean =>
+export const isCredentialName = (name: string): boolean =>
   isSecretName(name) ||
   /(?:encryption|private|access|master|signing)[-_]?key$/i.test(name) ||
   /^[A-Z\d_]+_KEY$/.test(name) ||
   // The password settings of Redis and Valkey.
   /^-*(?:requirepass|masterauth|primaryauth)$/.test(name);
-
-/**
- * Whether a value is unlikely to occur as ordinary text: it has six characters including a digit, or twelve of any
- * kind. A password such as `postgres` may also be the name of a program, and `--verbose` is a flag.
- */
-const isDistinctive = (value: string): boolean => !value.startsWith('-') && value.length >= (/\d/.test(value) ? 6 : 12);
-
-/**
- * Returns the distinctive credentials that a text assigns in quotes, such as `hunter2` in
- * `const password = 'hunter2'`.
- */
-export const findQuotedCredentials = (text: string): readonly string[] =>
-  [...text.matchAll(assignment)]
-    .flatMap(({ 2: name = '', 4: value = '' }) => (isCredential(name) && /^["']/.test(value) ? value.slice(1, -1) : []))
-    .filter(isDistinctive);
 
 export function hideCredentials(text: string): string {
   const masked = text
@@ -46,7 +31,7 @@ export function hideCredentials(text: string): string {
   for (const { index, 0: head, 1: quote = '', 2: name = '', 3: separator = '', 4: value = '' } of masked.matchAll(
     assignment,
   )) {
-    if (index < from || !isCredential(name)) continue;
+    if (index < from || !isCredentialName(name)) continue;
     const start = index + head.length;
     // In `'NAME=two words'`, the value ends at the closing quote.
     const closing = quote === '' || separator.startsWith(quote) ? -1 : masked.indexOf(quote, start);

@@ -38,7 +38,7 @@ const toBytes = (text: string): string =>
 const base64Digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
 /** Returns a value as it appears in JSON, in URLs and forms, in raw bytes, in hexadecimal and in Base64. */
-function listEncodings(value: string): readonly string[] {
+export function listEncodings(value: string): readonly string[] {
   const bytes = toBytes(value);
   const inUrl = encodeForUrl(value);
   const bits = bytes.replaceAll(/[^]/g, (byte) => byte.charCodeAt(0).toString(2).padStart(8, '0'));

@@ -206,6 +206,8 @@ export interface RunContext {
   readonly timeout: number;
   /** Describes how a store was started, for a bug report. */
   readonly describeSetup?: () => StoreSetup | undefined;
+  /** Masks the store's passwords in the reproduction script of a bug report. */
+  readonly hideInScript?: (script: string) => string;
 }
 
 export interface PastFault {

@@ -81,4 +81,6 @@ export interface CaseFacts {
   readonly logs: readonly IncarnationLog[];
   /** The source code of the test: its scripts by file name, and the functions of the store's definition by name. */
   readonly sources: { readonly [name: string]: string };
+  /** The passwords that the report must mask in all of these facts. */
+  readonly passwords: readonly string[];
 }

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { NodeSetup } from '../core/command-steps.ts';
 import { hideCredentials } from '../core/hide-credentials.ts';
+import { hidePasswords } from './passwords.ts';
 
 const mask = '[redacted]';
 
@@ -19,7 +20,8 @@ const notSecret =
 /** `hideCredentials` takes no value that starts with a parenthesis, so this mark protects the text after it. */
 const guard = '(\u{E000}';
 
-const hideSecrets = (text: string): string =>
+/** Masks the known secrets, and each value whose name or format reveals a credential, such as `token=abc`. */
+export const hideSecrets = (text: string): string =>
   hideCredentials(text.replaceAll(sentinelPassword, `$1${mask}`).replaceAll(notSecret, `${guard}$&`)).replaceAll(
     guard,
     '',
@@ -34,15 +36,7 @@ export const hidePaths = (text: string): string =>
     commonPath.test(`${path}/`) || !existsSync(start) ? path : `/path/to/${basename(path)}`,
   );
 
-/** Masks the longest value first, because a shorter one may be a part of it. */
-const hideValues = (text: string, values: readonly string[]): string =>
-  values
-    .toSorted((one, other) => other.length - one.length)
-    .reduce((rest, value) => rest.replaceAll(value, mask), text);
-
-/** `credentials` are the passwords found in the store's definition. They are masked wherever they occur. */
-export const hidePrivateText = (text: string, credentials: readonly string[] = []): string =>
-  hidePaths(hideValues(hideSecrets(text), credentials));
+export const hidePrivateText = (text: string): string => hidePaths(hideSecrets(text));
 
 /** Whether the value of a variable or a flag with this name is a secret. */
 const namesSecret = (name: string): boolean => /^[\w-]+$/.test(name) && hideSecrets(`${name} x`).endsWith(mask);
@@ -51,11 +45,10 @@ const namesSecret = (name: string): boolean => /^[\w-]+$/.test(name) && hideSecr
  * Masks the secrets and the local paths in a node's start details. It also reduces the program's path to its name, so
  * that the reader's `PATH` decides which version runs.
  */
-export function hideStartDetails(start: NodeSetup, credentials: readonly string[] = []): NodeSetup {
+export function hideStartDetails(start: NodeSetup, passwords: readonly string[] = []): NodeSetup {
   const { command, environment, files, folder } = start;
   const isOnHost = (start.image ?? start.build) === undefined;
-  const hide = (text: string): string =>
-    isOnHost ? hidePrivateText(text, credentials) : hideValues(hideSecrets(text), credentials);
+  const hide = (text: string): string => (isOnHost ? hidePrivateText : hideSecrets)(hidePasswords(text, passwords));
   const hideWord = (word: string, index: number): string => {
     if (index === 0) return isOnHost && !word.startsWith(folder) ? basename(word) : word;
     const previous = command[index - 1] ?? '';

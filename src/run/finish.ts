@@ -6,6 +6,7 @@ import type { Json } from '../core/json.ts';
 import { MachineError } from '../core/machine-error.ts';
 import { runCommand } from '../core/store-commands.ts';
 import { waitingFor } from '../core/waits.ts';
+import { hidePasswords } from '../report/passwords.ts';
 import type { ReportFiles, Reporter } from '../report/reporter.ts';
 import type { RunReport } from '../report/run-report.ts';
 import { isIdleBetweenCalls, traceRequest } from './explain/request/request-trace.ts';
@@ -25,6 +26,7 @@ import {
 } from './explain/trace/message-trace.ts';
 import { collectGarbage } from './gc.ts';
 import type { CheckLimits } from './judge/models/model-reports.ts';
+import { listPasswords } from './judge/models/store-setup.ts';
 import { listWarnings } from './judge/observation-effects.ts';
 import type { Recording } from './facts/recording.ts';
 import { analyze } from './analysis/analyze.ts';
@@ -46,6 +48,8 @@ export interface FinishedRun {
   readonly inputs: { readonly [pair: string]: number } | null;
   /** Messages about problems that do not affect the verdict. */
   readonly warnings: readonly string[];
+  /** The passwords that a bug report must mask. They are not part of `report`, because that is saved. */
+  readonly passwords?: readonly string[];
 }
 
 /**
@@ -119,6 +123,7 @@ export async function finish(
     saveError,
     inputs: null,
     warnings,
+    ...(analyzed.commandSteps && { passwords: listPasswords(recording.test) }),
   };
 }
 
@@ -149,11 +154,11 @@ const runFiles: RunReport['files'] = [
  * report, extended by the files that the reporters wrote.
  */
 export async function writeReports(
-  finished: Pick<FinishedRun, 'report' | 'history' | 'folder'>,
+  finished: Pick<FinishedRun, 'report' | 'history' | 'folder' | 'passwords'>,
   reporters: Iterable<Reporter>,
   { print, colour, verbose }: Pick<ReportFiles, 'print' | 'colour' | 'verbose'>,
 ): Promise<RunReport> {
-  const { history } = finished;
+  const { history, passwords } = finished;
   let { folder, report } = finished;
   for (const reporter of reporters) {
     collectGarbage(history.length);
@@ -166,6 +171,7 @@ export async function writeReports(
           if (files !== null && summary !== undefined)
             report = { ...report, files: [...report.files, { path, summary }] };
         },
+        ...(passwords && { hidePasswords: (text: string) => hidePasswords(text, passwords) }),
         print,
         colour,
         verbose,

@@ -24,7 +24,7 @@ interface TimedStep {
 export function listSteps(
   syntax: CommandSyntax,
   operations: readonly Operation[],
-  { nodes, faults, options, crashedAt, describeSetup }: RunContext,
+  { nodes, faults, options, crashedAt, describeSetup, hideInScript }: RunContext,
   breach: Breach | undefined,
 ): CommandSteps {
   const commands = operations.filter(({ f, type }) => f === runCommand && type !== 'fail');
@@ -53,7 +53,10 @@ export function listSteps(
   return {
     lines: distinct.flatMap(({ line }) => line ?? []),
     ...(syntax.notation !== undefined && { notation: syntax.notation }),
-    ...(script !== undefined && { script, ...(syntax.scriptJudges === true && { scriptJudges: true }) }),
+    ...(script !== undefined && {
+      script: hideInScript?.(script) ?? script,
+      ...(syntax.scriptJudges === true && { scriptJudges: true }),
+    }),
     ...(breach && { rule: breach.rule }),
     ...(setup && { setup }),
   };

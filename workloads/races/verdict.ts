@@ -279,7 +279,7 @@ function describeFailure(
       lines: [formatRace(syntax, race)],
       rule: 'race',
       ...(setup && { setup }),
-      ...(script && { script, scriptJudges: true }),
+      ...(script && { script: run.hideInScript?.(script) ?? script, scriptJudges: true }),
     },
     evidence: { breach: { comparisons: [], commandCount: 0, steps: [], race: evidence } },
   };

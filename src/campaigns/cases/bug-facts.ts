@@ -21,6 +21,7 @@ import type {
 } from '../../report/bug-facts.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { FinishedRun } from '../../run/finish.ts';
+import { listPasswords } from '../../run/judge/models/store-setup.ts';
 import { type Test, survivalOf, systemOptionsOf } from '../../run/plan/plan.ts';
 import { marksOf } from '../../run/history/marks.ts';
 import { createLogReader } from '../../run/history/node-logs.ts';
@@ -91,6 +92,7 @@ async function collectCaseFacts(
   });
   const shell = realpathSync('/bin/sh');
   const { binaries = [] } = report.versions;
+  const sources = listSources(test, report);
   return {
     report,
     isProgram: test.system.kind === 'program',
@@ -102,7 +104,8 @@ async function collectCaseFacts(
     binaries: binaries.filter(({ path }) => path !== shell && !scriptName.test(path) && !/\.ya?ml$/.test(path)),
     operations,
     logs: logs.map((lines) => ({ lines, ending: findCrash(lines.join('\n'), maxCrashLines).lines })),
-    sources: listSources(test, report),
+    sources,
+    passwords: listPasswords(test, Object.values(sources)),
   };
 }
 

@@ -6,7 +6,7 @@ import type { FindingReport } from '../../../report/run-report.ts';
 import type { LoggedFault } from '../../facts/fault-log.ts';
 import { type Test, scriptIn } from '../../plan/plan.ts';
 import { exceedsSurvival, whyMayStayDown } from '../../plan/survival.ts';
-import { describeSetup } from './store-setup.ts';
+import { describeSetup, hideInScript } from './store-setup.ts';
 
 export function describeRun(
   test: Test,
@@ -25,6 +25,7 @@ export function describeRun(
     isScript: scriptIn(plan) !== undefined,
     timeout: plan.attemptTimeout,
     describeSetup: () => describeSetup(test),
+    hideInScript: (script) => hideInScript(test, script),
   };
 }
 

@@ -8,7 +8,7 @@ import { describeSetup } from './store-setup.ts';
 
 function describe(origin: object, source: object | null = null) {
   const sources = () => ({ setup: 'setup(client) {\n}' });
-  const system = { kind: 'store', origin, ports: { clients: 8080, peers: [] }, sources };
+  const system = { kind: 'store', name: 'lists', origin, ports: { clients: 8080, peers: [] }, sources };
   const plan = { nodes: ['n1', 'n2'], source, systemOptions: {}, workloadOptions: {} };
   return describeSetup({ system, plan } as unknown as Test);
 }
@@ -48,13 +48,13 @@ test("a password of the definition is also removed from the nodes' commands and 
     "const PASSWORD = 'hunter+2', token = 'hunter+2x', pass = 'postgres'; bind('admin', 'hunter+2');",
   );
   const origin = launched(() => ({
-    command: ['server', '-whunter+2x', '-d', 'postgres'],
+    command: ['/opt/bin/postgres', '-whunter+2x', '-d', 'postgres'],
     environment: { BIND: 'admin:hunter+2' },
     files: { 'server.conf': 'rootpw hunter+2' },
   }));
   const setup = describe(origin, { flag: 'system', path })!;
   expect(JSON.stringify(setup)).not.toContain('hunter');
-  expect(setup.starts[0]?.command).toEqual(['server', '-w[redacted]', '-d', 'postgres']);
+  expect(setup.starts[0]?.command).toEqual(['postgres', '-w[redacted]', '-d', 'postgres']);
 });
 
 test("a command that ignores its port keeps the store's own", () => {

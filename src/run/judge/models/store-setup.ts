@@ -6,11 +6,11 @@ import { readFileSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import type { NodeSetup, StoreSetup } from '../../../core/command-steps.ts';
 import { ignoreErrors } from '../../../core/errors.ts';
-import { findQuotedCredentials } from '../../../core/hide-credentials.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import { describeServer } from '../../../protocol/server-addresses.ts';
 import { launchNode, membersOf, projectOf } from '../../../protocol/store-accessors.ts';
 import type { StoreSystem } from '../../../protocol/system.ts';
+import { canMaskEverywhere, findInSettings, findInSource, hidePasswords } from '../../../report/passwords.ts';
 import { hidePrivateText, hideStartDetails } from '../../../report/private-text.ts';
 import { type RunPlan, type Test, systemOptionsOf } from '../../plan/plan.ts';
 
@@ -18,31 +18,78 @@ import { type RunPlan, type Test, systemOptionsOf } from '../../plan/plan.ts';
 const maxSourceLength = 32_768;
 const maxDefinitionFiles = 5;
 
+/** The maximum number of the definition's files that are searched for passwords. */
+const maxSearchedFiles = 100;
+
 const sourceName = /^\S+\.(?:py|[cm]?[jt]s|sh|rb|pl|lua)$/;
 
-function readSource(path: string): string | undefined {
-  const text = sourceName.test(basename(path)) ? ignoreErrors(() => readFileSync(path, 'utf8')) : null;
-  return text === null || text.length > maxSourceLength ? undefined : text;
-}
+const readSource = (path: string): string | null =>
+  sourceName.test(basename(path)) ? ignoreErrors(() => readFileSync(path, 'utf8')) : null;
+
+const isQuotable = (text: string): boolean => text.length <= maxSourceLength;
 
 /** Returns undefined if the system is not a store. */
-export function describeSetup({ system, plan }: Test): StoreSetup | undefined {
+export function describeSetup(test: Test): StoreSetup | undefined {
+  const { system, plan } = test;
   if (system.kind !== 'store') return undefined;
-  const files = readDefinition(plan);
+  const files = [...readDefinition(plan)].filter(([, text]) => isQuotable(text)).slice(0, maxDefinitionFiles);
   // Find out whether the `setup` hook comes from the user's files, by searching them for the hook's source code. Use only
   // its first line, because the module loader may have rewritten imported names in the function's body.
   const setupStart = system.sources?.()['setup']?.split('\n', 1)[0];
-  // The definition may write its password into a node's files, under a name that does not reveal it, such as `rootpw`.
-  const credentials = [...files.values()].flatMap(findQuotedCredentials);
+  const passwords = listPasswords(test);
   return {
-    starts: listStarts(system, plan, credentials),
+    starts:
+      system.origin.kind === 'launched'
+        ? listLaunches(system, plan).map((start) => hideStartDetails(start, passwords))
+        : listServices(system),
     composeFiles: (projectOf(system)?.files ?? []).map((path) => basename(path)),
     definition: Object.fromEntries(
-      [...files].map(([path, text]) => [basename(path), hidePrivateText(text, credentials)]),
+      files.map(([path, text]) => [basename(path), hidePrivateText(hidePasswords(text, passwords))]),
     ),
-    hasOwnSetup: setupStart !== undefined && files.values().some((text) => text.includes(setupStart)),
+    hasOwnSetup: setupStart !== undefined && files.some(([, text]) => text.includes(setupStart)),
   };
 }
+
+/**
+ * Returns the passwords that a bug report must not show. They come from the secret options, the store's definition, the
+ * nodes' commands and files, and `moreCode`, which is any further source code that the report quotes.
+ */
+export function listPasswords({ system, plan }: Test, moreCode: readonly string[] = []): readonly string[] {
+  const starts = system.kind === 'store' && system.origin.kind === 'launched' ? listLaunches(system, plan) : [];
+  const found = [
+    ...Object.keys(plan.masks ?? {}).map((name) => String(plan.systemOptions[name])),
+    ...[...readDefinition(plan).values(), ...moreCode].flatMap((code) => findInSource(code, process.env)),
+    ...starts.flatMap((start) => {
+      const files = Object.entries(start.files);
+      const settings = files.filter(([path]) => !sourceName.test(path) || path.endsWith('.sh'));
+      return [
+        ...files.flatMap(([path, text]) => (sourceName.test(path) ? findInSource(text, process.env) : [])),
+        ...findInSettings({ ...start, files: Object.fromEntries(settings) }),
+      ];
+    }),
+  ];
+  // A password such as `postgres` may also be the name of the store or of its program. Masking that name would break the
+  // commands, and a reader could still tell what it was.
+  const names = [system.name, ...starts.flatMap(listPrograms)];
+  return [...new Set(found)].filter((value) => canMaskEverywhere(value) && !names.includes(value));
+}
+
+/**
+ * Masks the passwords in a reproduction script if the user's definition has a `script` hook. A built-in hook writes no
+ * password, and masking a word such as `root` would break its script.
+ */
+export function hideInScript(test: Test, script: string): string {
+  const hasOwnHook = readDefinition(test.plan)
+    .values()
+    .some((code) => /\bscript['"]? *[:(,}=]/.test(code));
+  return hasOwnHook ? hidePasswords(script, listPasswords(test)) : script;
+}
+
+/** Returns the name of the node's program, and those of the programs that a shell script in its command starts. */
+const listPrograms = ({ command }: NodeSetup): readonly string[] => [
+  basename(command[0] ?? ''),
+  ...(command.join(' ').match(/(?<=\bexec |bin\/)[\w.-]+/g) ?? []),
+];
 
 /** Reads the user's module that defines the store, and the modules that it imports by a relative path. */
 function readDefinition({ source }: RunPlan): ReadonlyMap<string, string> {
@@ -50,7 +97,7 @@ function readDefinition({ source }: RunPlan): ReadonlyMap<string, string> {
   const paths = new Set(source === null || source.client !== undefined ? [] : [resolve(source.path)]);
   for (const path of paths) {
     const text = readSource(path);
-    if (text === undefined || files.size === maxDefinitionFiles) continue;
+    if (text === null || files.size === maxSearchedFiles) continue;
     files.set(path, text);
     for (const [, imported = ''] of text.matchAll(/\bfrom ['"](\.\.?\/[^'"\n]+)['"]/g))
       paths.add(resolve(dirname(path), imported));
@@ -61,12 +108,10 @@ function readDefinition({ source }: RunPlan): ReadonlyMap<string, string> {
 const usesPort = ({ client, command, environment, files }: NodeSetup): boolean =>
   JSON.stringify([command, environment, files]).includes(client.split(':')[1] ?? '');
 
-function listStarts(system: StoreSystem, plan: RunPlan, credentials: readonly string[]): readonly NodeSetup[] {
-  if (system.origin.kind !== 'launched') return listServices(system);
+/** Returns how each node is started. The result still contains passwords. */
+function listLaunches(system: StoreSystem, plan: RunPlan): readonly NodeSetup[] {
   const describeAll = (movesPorts: boolean): readonly NodeSetup[] | null =>
-    ignoreErrors(() =>
-      plan.nodes.map((node) => hideStartDetails(describeStart(system, plan, node, movesPorts), credentials)),
-    );
+    ignoreErrors(() => plan.nodes.map((node) => describeStart(system, plan, node, movesPorts)));
   // Prefer a different port for each node, so that a reproduction script can run all nodes on one address. That does not
   // work if the store's definition ignores the port that it is given.
   const moved = describeAll(true);
@@ -101,7 +146,8 @@ function describeStart(system: StoreSystem, plan: RunPlan, node: NodeId, movesPo
   const scripts = new Map(
     command.map(String).map((word) => {
       const isLocal = (image ?? build) === undefined && !word.startsWith(folder) && !Object.hasOwn(files, word);
-      return [word, isLocal ? readSource(word) : undefined];
+      const text = isLocal ? readSource(word) : null;
+      return [word, text !== null && isQuotable(text) ? text : undefined];
     }),
   );
   const copies = [...scripts].flatMap(([word, text]) => (text === undefined ? [] : [[basename(word), text] as const]));

@@ -1,0 +1,52 @@
+import { expect, test } from 'vitest';
+import { canMaskEverywhere, findInSettings, findInSource, hidePasswords } from './passwords.ts';
+
+test.each([
+  "const password = 'sunshine';",
+  "const password: string | undefined = 'sunshine';",
+  'const rootPw = `sunshine`;',
+  "const password =\n  process.env.UNSET ?? process.env['OTHER'] ??\r\n  'sunshine';",
+  "login(process.env.DB_PASSWORD || 'sunshine');",
+  "login(process.env['DB_PASSWORD'] ?? 'sunshine');",
+  "{ user: 'admin', 'password': \"sunshine\" }",
+  "['db', '--password', 'sunshine']",
+  "login(os.environ.get('DB_PWD', 'sunshine'))",
+  "connect('postgres://app:sunshine@db/x')",
+  'const password = process.env.LOGIN;',
+  'const { LDAP_PASSWORD } = process.env;',
+])('the password of %j is found', (code) => {
+  const variables = { LOGIN: 'sunshine', LDAP_PASSWORD: 'sunshine', OTHER_TOKEN: 'unused' };
+  expect([...new Set(findInSource(code, variables))]).toEqual(['sunshine']);
+});
+
+test.each([
+  "const token = await client.get('lock-key');",
+  "if (typeof token === 'string') return;",
+  "const columns = ['password', 'email'];",
+  'const password = `${prefix}-one`;',
+  "fetch(url, { credentials: 'include' }); cd(process.env.PWD);",
+])('%j has no password', (code) => expect(findInSource(code, { PWD: '/home/me' })).toEqual([]));
+
+test.each([
+  { files: { conf: '# The password is below.\r\nrootpw  "sunshine"\r\n' } },
+  { files: { conf: 'syncrepl rid=1 credentials=sunshine retry=1' } },
+  { files: { conf: '{\n  "password": "sunshine",\n  "port": 1\n}' } },
+  { environment: { MYSQL_PWD: 'sunshine', PWD: 'folder' } },
+  { command: ['db', '--password', 'sunshine', '--ask-pass', '--verbose', '--token=/etc/token'] },
+])('the password of the settings %j is found', (settings) => {
+  const found = findInSettings({ command: [], environment: {}, files: {}, ...settings });
+  expect([...new Set(found)]).toEqual(['sunshine']);
+});
+
+test('values that commands and code also use are not masked everywhere', () => {
+  const values = ['abc', 'true', 'None', 'password', '$PW', '${PW}', '$(cat pw)', 'root', '$2a$10$abc'];
+  expect(values.filter(canMaskEverywhere)).toEqual(['root', '$2a$10$abc']);
+});
+
+test.each([
+  ['admin', 'bind admin -padmin administrator sysadmin', 'bind [redacted] -p[redacted] administrator sysadmin'],
+  ['hunter2', 'xhunter2x', 'x[redacted]x'],
+  ["it's me", String.raw`'it'\''s me' it's%20me`, "'[redacted]' [redacted]"],
+])('the password %j is masked in %j', (password, text, hidden) => {
+  expect(hidePasswords(text, [password])).toBe(hidden);
+});
