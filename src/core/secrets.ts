@@ -53,7 +53,7 @@ export function listEncodings(value: string): readonly string[] {
 }
 
 /** Returns a pattern for the ways to escape a character, because encoders disagree on which characters need that. */
-function matchSpellings(character: string): string {
+export function matchSpellings(character: string): string {
   const bytes = toBytes(character);
   const inUrl = toHex(bytes, 2, '%');
   const inJson = toHex(character, 4, '\\u');

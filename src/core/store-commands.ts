@@ -97,6 +97,8 @@ export interface CommandSupport {
   readonly hasPosition: boolean;
   readonly hasAtomicCommands: boolean;
   readonly hasVerify: boolean;
+  /** Whether the user wrote a `script` hook, whose result may contain a password. */
+  readonly hasOwnScript: boolean;
   /** The facets that are not compared, each with its reason. */
   readonly mayDiffer: { readonly [facet: string]: string };
   /** Reads the commands of a user's file or folder. @throws UsageError */
@@ -322,3 +324,10 @@ export type QuietPoint = {
   /** Set if the mistake is a dump with too many objects. */
   readonly isTooLarge?: true;
 };
+
+/**
+ * Marks a `script` hook as built in. Such a hook writes no password, so its script is not masked. Masking a password such
+ * as `root` would break it.
+ */
+export const markBuiltIn = <Hook extends (failure: never) => unknown>(hook: Hook): Hook =>
+  Object.assign(hook, { isBuiltIn: true });

@@ -3,11 +3,26 @@
  * `const password = 'sunshine'`, is then also masked where nothing reveals it, as in `bind('admin', 'sunshine')` or a log.
  */
 import type { NodeSetup } from '../core/command-steps.ts';
+import { ignoreErrors } from '../core/errors.ts';
 import { isCredentialName } from '../core/hide-credentials.ts';
-import { listEncodings, redactDistinct } from '../core/secrets.ts';
+import { listEncodings, matchSpellings, redactDistinct } from '../core/secrets.ts';
 
-/** Also accepts abbreviations, such as OpenLDAP's `rootpw` and `MYSQL_PWD`, but not the shell's `PWD`. */
-const namesPassword = (name: string): boolean => isCredentialName(name) || /(?:pw|Pw|PW|pwd|Pwd|_PWD)$/.test(name);
+/**
+ * Whether a name stands for a password, such as `adminPass`, OpenLDAP's `rootpw` or `MYSQL_PWD`. The shell's `PWD` does
+ * not.
+ */
+const namesPassword = (name: string): boolean =>
+  /(?:pass(?:word|wd|phrase)|secret|requirepass|(?:master|primary)auth|pw|(?<![a-z])pass)\d*$/i.test(name) ||
+  /(?:Pass|pwd|Pwd|_PWD)\d*$/.test(name);
+
+const namesCredential = (name: string): boolean => namesPassword(name) || isCredentialName(name);
+
+/** Whether a value is unlikely to be a part of an ordinary word: it has twelve characters, or six with a digit. */
+const isDistinctive = (value: string): boolean => value.length >= (/\d/.test(value) ? 6 : 12);
+
+/** A name such as `token` or `SORT_KEY` often holds an ordinary word, so its value counts only if it is distinctive. */
+const isPassword = (name: string, value: string): boolean =>
+  namesPassword(name) || (isCredentialName(name) && isDistinctive(value));
 
 /** A string in double quotes, in single quotes, or in backticks without a placeholder. */
 const literal = String.raw`"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|\x60(?:(?!\$\{)[^\x60])*\x60`;
@@ -17,22 +32,27 @@ const operand = String.raw`${literal}|[\w$]+(?:\??\.[\w$]+)*(?:\[[^\]\n]*\]|\([^
 
 /** Captures a name and all its alternative values, as in `password: string = process.env.PW ?? 'sunshine'`. */
 const assignment = new RegExp(
-  String.raw`(?<![\w-])([\w-]+)["'\]]{0,2}(?:\??: [\w| ]{1,40}(?==))?\s*(?:[:=]|\?\?=?|\|\|=?)\s*` +
-    String.raw`(?=((?:${operand})(?:\s*(?:\?\?|\|\||or\b)\s*(?:${operand})){0,9}))`,
+  String.raw`(?<![\w-])([\w-]+)["'\]!]{0,3}(?:\??: [\w| ]{1,40}(?==))?\s*(?:[:=]|\?\?=?|\|\|=?)\s*` +
+    String.raw`(?=((?:${operand})(?:(?:!?\s*(?:\?\?|\|\||or\b)|\s+[?:])\s*(?:${operand})){0,9}))`,
   'g',
 );
 
 /** Captures a flag or a variable and the literal after it: `'--password', 'sunshine'` or `get('DB_PW', 'sunshine')`. */
 const argumentPair = new RegExp(String.raw`["'](-[\w-]+|[A-Z\d_]+)["'],\s*(?=(${literal}))`, 'g');
 
-/** Captures the name and the value of a line that holds one setting, such as `rootpw sunshine`. */
-const settingLine = new RegExp(
-  String.raw`^[ \t]*["']?([\w.-]+)["']?(?:[ \t]*[=:][ \t]*|[ \t]+)(${literal}|\S+?)[,;]?[ \t]*$`,
-  'gm',
-);
-
-/** Captures the name and the value of a setting inside a line, such as `credentials=sunshine`. */
-const settingWord = new RegExp(String.raw`(?<![\w-])([\w-]+)=(?=(${literal}|[^\s"',;&]+))`, 'g');
+/** Patterns that capture the name and the value of a setting. Each is shown with an example. */
+const settingForms = [
+  // rootpw sunshine # a comment
+  String.raw`^[ \t]*([\w.-]+)[ \t]+([^\s"'=:]\S*?);?(?:[ \t]+[#;].*|[ \t]*)$`,
+  // password: two words # a comment
+  String.raw`^[ \t]*([\w.-]+)[ \t]*(?::|=[ \t])[ \t]*([^\s"'].{0,1000}?)[,;]?(?:[ \t]+[#;].*|[ \t]*)$`,
+  // WITH PASSWORD 'sunshine', or {"password":"sunshine"}
+  String.raw`(?<![\w-])([\w-]+)(?:["']? *[:=] *|[ \t]+)(?=(${literal}))`,
+  // host=db password=sunshine
+  String.raw`(?<![\w-])([\w-]+)=(?=([^\s"',;&]{1,1000}))`,
+  // <password>sunshine</password>
+  String.raw`<([\w-]+)>([^<\n]+)<`,
+].map((form) => new RegExp(form, 'gm'));
 
 const urlPassword = /:\/\/[^\s:/@]*:([^\s/@]+)@/g;
 
@@ -43,20 +63,26 @@ const unquote = (text: string): readonly string[] =>
   isLiteral(text) ? [text.slice(1, -1), text.slice(1, -1).replaceAll(/\\(.)/g, '$1')] : [text];
 
 const listUrlPasswords = (text: string): readonly string[] =>
-  Array.from(text.matchAll(urlPassword), ([, password = '']) => password);
+  [...text.matchAll(urlPassword)].flatMap(([, coded = '']) => [
+    coded,
+    ignoreErrors(() => decodeURIComponent(coded)) ?? coded,
+  ]);
 
 /** Returns the passwords that source code contains, and those that it reads from the environment `variables`. */
 export function findInSource(code: string, variables: NodeJS.Dict<string>): readonly string[] {
-  const operands = [...code.matchAll(assignment), ...code.matchAll(argumentPair)]
-    .filter(([, name = '']) => namesPassword(name))
-    .flatMap(({ 2: values = '' }) => values.match(new RegExp(operand, 'g')) ?? []);
-  const assignedVariables = operands.flatMap((text) => /env\w*(?:\.get)?\W+(\w+)/i.exec(text)?.[1] ?? []);
-  const namedVariables = Object.keys(variables).filter((name) => namesPassword(name) && code.includes(name));
-  return [
-    ...operands.filter(isLiteral).flatMap(unquote),
-    ...[...assignedVariables, ...namedVariables].flatMap((name) => variables[name] ?? []),
-    ...listUrlPasswords(code),
-  ];
+  const listValues = (text: string): readonly string[] =>
+    isLiteral(text) ? unquote(text) : [variables[/env\w*(?:\.get)?\W+(\w+)/i.exec(text)?.[1] ?? ''] ?? []].flat();
+  const assigned = [...code.matchAll(assignment), ...code.matchAll(argumentPair)]
+    .filter(([, name = '']) => namesCredential(name))
+    .flatMap(([, name = '', operands = '']) =>
+      (operands.match(new RegExp(operand, 'g')) ?? []).flatMap(listValues).filter((value) => isPassword(name, value)),
+    );
+  const mentioned = Object.entries(variables).flatMap(([name, value = '']) =>
+    isPassword(name, value) && code.includes(name) ? value : [],
+  );
+  // The connection string of PostgreSQL or ODBC, as in `'host=db password=sunshine'`.
+  const inConnectionStrings = code.match(/(?<=\w=[^\s=]{1,200}[ ;]password=)[^\s"'`;]+/gi) ?? [];
+  return [...assigned, ...mentioned, ...inConnectionStrings, ...listUrlPasswords(code)];
 }
 
 /** Returns the passwords in a node's arguments, environment variables and configuration files. */
@@ -71,40 +97,51 @@ export function findInSettings({
     ...command.flatMap((word, index) =>
       /^-[\w-]+$/.test(command[index - 1] ?? '') ? [[command[index - 1], word]] : [],
     ),
-    ...texts.flatMap((text) => [...text.matchAll(settingLine), ...text.matchAll(settingWord)].map((m) => m.slice(1))),
+    ...texts.flatMap((text) => settingForms.flatMap((form) => Array.from(text.matchAll(form), (m) => m.slice(1)))),
   ];
-  // `credentials` counts only here, because in source code it is usually the option of `fetch`.
-  const values = settings.flatMap(([name = '', value = '']) =>
-    namesPassword(name) || name === 'credentials' ? unquote(value) : [],
+  // OpenLDAP calls a password `credentials`. `findInSource` ignores that name, because it is also an option of `fetch`.
+  const values = settings.flatMap(([name = '', text = '']) =>
+    unquote(text).filter((value) => isPassword(name, value) || name === 'credentials'),
   );
   // A value that starts like a path or like the next flag is not a password.
   return [...values.filter((value) => !/^(?:\/|--)/.test(value)), ...texts.flatMap(listUrlPasswords)];
 }
 
+/** A longer value, such as a private key, is masked only where its name or format reveals it. */
+const maxLength = 1000;
+
 /**
- * Whether a value can be masked wherever it occurs. That is not so for a value such as `1`, `true`, `$PW` or `password`,
- * which commands and code also use with another meaning.
+ * Whether a value can be masked wherever it occurs. Values such as `1`, `true`, `test` and `$PW` cannot, because commands
+ * and code also use them with another meaning.
  */
 export const canMaskEverywhere = (value: string): boolean =>
   value.trim().length >= 4 &&
-  !/^(?:true|false|null|none|pass(?:word)?|secret|token|\$[a-z_]\w*|\$[{(].*)$/i.test(value);
+  value.length <= maxLength &&
+  !/^(?:true|false|null|none|test|pass(?:word)?|secret|token)$/i.test(value) &&
+  !/^\$(?:[A-Z_][A-Z\d_]*$|[{(])/.test(value);
 
-/** Whether a value is unlikely to be a part of an ordinary word: it has twelve characters, or six with a digit. */
-const isDistinctive = (value: string): boolean => value.length >= (/\d/.test(value) ? 6 : 12);
+/** Matches the start of a word, also after a one-letter flag, as in `-psunshine`, or after `%20` or `\n`. */
+const wordStart = String.raw`(?:(?<![a-zA-Z\d])|(?<=(?<![\w-])-[a-zA-Z]|%[\dA-F]{2}|\\[nrt]))`;
 
-/** A short password matches only as a whole word, or directly after a one-letter flag, as in `-psunshine`. */
-const toPattern = (value: string): string =>
-  isDistinctive(value)
-    ? RegExp.escape(value)
-    : String.raw`(?:(?<![a-zA-Z\d])|(?<=(?<![\w-])-[a-zA-Z]))${RegExp.escape(value)}(?![a-zA-Z\d])`;
+/** A password that is not distinctive matches only as a whole word, so that `admin` leaves `administrator` intact. */
+function toPattern(value: string): string {
+  const pattern = value.replaceAll(/[^a-zA-Z\d]/gu, matchSpellings);
+  return isDistinctive(value) ? pattern : String.raw`${wordStart}${pattern}(?![a-zA-Z\d])`;
+}
 
-/** Masks the passwords, also where they are encoded or quoted for a shell, and the long values of secret options. */
+/**
+ * Masks the passwords, also in their encoded and escaped forms. It also masks each long secret that `addSecrets` knows,
+ * such as one from a Compose file.
+ */
 export function hidePasswords(text: string, passwords: readonly string[]): string {
   const patterns = passwords
-    .flatMap((value) => [...listEncodings(value), value.replaceAll("'", String.raw`'\''`)])
+    // A shell and SQL each have their own way to escape a single quote.
+    .flatMap((value) => [...listEncodings(value), value.replaceAll("'", String.raw`'\''`), value.replaceAll("'", "''")])
     // Try the longest first, because a shorter password may be a part of it.
     .toSorted((one, other) => other.length - one.length)
     .map(toPattern);
   const rest = redactDistinct(text);
-  return patterns.length === 0 ? rest : rest.replaceAll(new RegExp(patterns.join('|'), 'g'), '[redacted]');
+  return patterns.length === 0
+    ? rest
+    : rest.replaceAll(new RegExp([...new Set(patterns)].join('|'), 'g'), '[redacted]');
 }

@@ -48,7 +48,7 @@ export interface FinishedRun {
   readonly inputs: { readonly [pair: string]: number } | null;
   /** Messages about problems that do not affect the verdict. */
   readonly warnings: readonly string[];
-  /** The passwords that a bug report must mask. They are not part of `report`, because that is saved. */
+  /** The passwords that a bug report must mask. They must never be saved, so they are not part of `report`. */
   readonly passwords?: readonly string[];
 }
 

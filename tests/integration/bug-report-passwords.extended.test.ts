@@ -20,11 +20,8 @@ function createProject(): ApiProject {
   return project;
 }
 
-const readReports = (project: ApiProject): readonly string[] =>
-  globSync(project.path('store/**/bug-report.md')).map((path) => readFileSync(path, 'utf8'));
-
-it('the report of a shrunk crash shows the password nowhere', async () => {
-  using project = createProject();
+/** Makes the server crash after a sort, with the password in its error. */
+function plantCrash(project: ApiProject): void {
   const crash = "if (command.startsWith('sort')) throw new Error(`cannot bind with ${process.env.LOGIN}`);";
   replaceText(
     project,
@@ -32,6 +29,14 @@ it('the report of a shrunk crash shows the password nowhere', async () => {
     "if (BUG === 'stuck-pop'",
     `setImmediate(() => { ${crash} });\n  if (BUG === 'stuck-pop'`,
   );
+}
+
+const readReports = (project: ApiProject): readonly string[] =>
+  globSync(project.path('store/**/bug-report.md')).map((path) => readFileSync(path, 'utf8'));
+
+it('the report of a shrunk crash shows the password nowhere', async () => {
+  using project = createProject();
+  plantCrash(project);
   const flags = '--system ./lists.mjs --workload commands --env sim --node-count 1 --seed 1 --nemesis none';
   expect((await project.harness('test', ...flags.split(' '))).code).toBe(1);
   await project.harness('shrink');
@@ -49,5 +54,15 @@ it('the report of a disk sweep shows the password nowhere', async () => {
   const reports = readReports(project).join('\n');
   expect(reports).toContain('Injecting the fault with strace');
   expect(reports).toContain('login admin [redacted]');
+  expect(reports).not.toContain('sunshine');
+});
+
+it('the reports of a search show the password nowhere, although a worker thread recorded their runs', async () => {
+  using project = createProject();
+  plantCrash(project);
+  const flags = '--node-count 1 --seed 1 --seeds 4 --keep-going --no-shrink';
+  expect((await project.harness('explore', '--system', './lists.mjs', ...flags.split(' '))).code).toBe(1);
+  const reports = readReports(project).join('\n');
+  expect(reports).toContain('as [redacted]');
   expect(reports).not.toContain('sunshine');
 });

@@ -111,6 +111,7 @@ export const noSupport: CommandSupport = {
   hasPosition: false,
   hasAtomicCommands: false,
   hasVerify: false,
+  hasOwnScript: false,
   mayDiffer: {},
   readFile: () => ({ commands: [], skipped: [] }),
 };

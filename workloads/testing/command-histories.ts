@@ -10,6 +10,7 @@ const support = {
   hasPosition: true,
   hasAtomicCommands: true,
   hasVerify: true,
+  hasOwnScript: false,
   mayDiffer: {},
   readFile: () => ({ commands: [], skipped: [] }),
 };

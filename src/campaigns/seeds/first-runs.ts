@@ -8,8 +8,9 @@ import { deserialize, serialize } from 'node:v8';
 import { ignoreErrors } from '../../core/errors.ts';
 import { inResultsFolder } from '../../core/machine-error.ts';
 import type { FinishedRun } from '../../run/finish.ts';
+import { listPasswords } from '../../run/judge/models/store-setup.ts';
 import { replayCommand } from '../../run/plan/command.ts';
-import { runName } from '../../run/plan/plan.ts';
+import { type Test, runName } from '../../run/plan/plan.ts';
 import { makeFolder } from '../../run/results/atomic-write.ts';
 import { type RunFolder, openRunFolder } from '../../run/results/run-folders.ts';
 import { run } from '../../run/run.ts';
@@ -49,8 +50,10 @@ const isWorthKeeping = (result: SeedResult, kept: ReadonlySet<string>): boolean 
  */
 export async function recordFirstRun(order: RecordingOptions, unsaved: RunSettings): Promise<FinishedRun> {
   const finished = await runInFolder(order, unsaved).catch(() => null);
+  // Passwords must not reach the disk. The main thread looks them up again.
+  const stored = { ...finished, folder: null, passwords: undefined };
   if (finished?.folder == null || finished.saveError !== null) removeFolder(order.path);
-  else ignoreErrors(() => writeFileSync(join(order.path, resultFile), serialize({ ...finished, folder: null })));
+  else ignoreErrors(() => writeFileSync(join(order.path, resultFile), serialize(stored)));
   // A full disk must not change the verdict, and an error must not name the deleted folder, so run again without it.
   return finished?.saveError === null ? finished : await run(unsaved);
 }
@@ -98,7 +101,7 @@ export class FirstRuns extends ScratchRuns {
   }
 
   /** Moves the first run of the seed into `folder`. Returns null if that run was not kept. */
-  moveInto(folder: RunFolder, result: SeedResult): FinishedRun | null {
+  moveInto(folder: RunFolder, result: SeedResult, test: Test): FinishedRun | null {
     if (!this.has(result)) return null;
     const { path } = this.orderFor(result.seed);
     const finished = ignoreErrors(() => deserialize(readFileSync(join(path, resultFile))) as FinishedRun);
@@ -111,6 +114,6 @@ export class FirstRuns extends ScratchRuns {
     // command.
     const command =
       report.planCommand === undefined ? report.command : replayCommand(folder.name, program, customResultsFolder);
-    return { ...finished, folder, report: { ...report, name: folder.name, command } };
+    return { ...finished, folder, passwords: listPasswords(test), report: { ...report, name: folder.name, command } };
   }
 }

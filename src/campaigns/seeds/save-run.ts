@@ -45,9 +45,9 @@ export const saveOnlyPlan = (setup: Setup, request: PlanRequest): RunFolder =>
 
 /** Never rejects. An error is returned with the result, so that it does not keep other runs from being saved. */
 export async function saveRun(setup: Setup, one: RunToSave, grace: GracePeriod): Promise<SavedSeed> {
-  const { result, folder, firstRuns, role = 'seed' } = one;
+  const { result, request, folder, firstRuns, role = 'seed' } = one;
   try {
-    const recorded = folder && firstRuns?.moveInto(folder, result);
+    const recorded = folder && firstRuns?.moveInto(folder, result, planTest({ ...setup, request }, request.seed));
     if (recorded == null) {
       const run = await repeatRun(setup, one, grace);
       return { result, run, error: run.saveError };

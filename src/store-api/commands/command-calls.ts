@@ -93,6 +93,10 @@ function findRaces<C, Address>(store: CommandDefinition<C, Address>): RaceHooks<
   return hooks && findRaceHooks(hooks, async (client, address) => (await store.dump?.(client, address)) as Dump | null);
 }
 
+/** Whether the hooks have a `script` that `markBuiltIn` has not marked. */
+const hasOwnScript = (hooks: { readonly script?: object } | undefined): boolean =>
+  hooks?.script !== undefined && !('isBuiltIn' in hooks.script);
+
 export function describeSupport<C, Address>(store: CommandDefinition<C, Address>): CommandSupport | undefined {
   const syntax = findCommands(store);
   const races = findRaces(store);
@@ -110,6 +114,7 @@ export function describeSupport<C, Address>(store: CommandDefinition<C, Address>
       isService: usesOperations(store),
       hasPosition: store.position !== undefined,
       hasAtomicCommands: syntax.isAtomic !== undefined,
+      hasOwnScript: hasOwnScript(store.commands) || hasOwnScript(races),
       hasVerify: store.verify !== undefined,
       mayDiffer: store.mayDiffer ?? {},
       readFile: createFileReader(syntax),

@@ -1,4 +1,5 @@
 /** The hooks of the workloads `commands` and `races` for any SQL engine. */
+import { markBuiltIn } from '../../../src/core/store-commands.ts';
 import { joinNames } from '../../../src/core/format.ts';
 import type { Json } from '../../../src/core/json.ts';
 import type { CommandFields, CommandHooks } from '../../../src/store-api/commands/command-fields.ts';
@@ -117,7 +118,7 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
     format,
     parts: listParts,
     simplify: (command) => simplify(command, dialect.lexicon),
-    script: (failure) => writeScript(failure, dialect),
+    script: markBuiltIn((failure) => writeScript(failure, dialect)),
     scriptJudges: true,
     parse: (text) => parseSql(text, dialect),
     fileSuffix: '.sql',

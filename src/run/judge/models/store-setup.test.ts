@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { LaunchContext, NodeLaunch } from '../../../protocol/store-node.ts';
 import type { Test } from '../../plan/plan.ts';
-import { describeSetup } from './store-setup.ts';
+import { describeSetup, hideInScript } from './store-setup.ts';
 
 function describe(origin: object, source: object | null = null) {
   const sources = () => ({ setup: 'setup(client) {\n}' });
@@ -55,6 +55,31 @@ test("a password of the definition is also removed from the nodes' commands and 
   const setup = describe(origin, { flag: 'system', path })!;
   expect(JSON.stringify(setup)).not.toContain('hunter');
   expect(setup.starts[0]?.command).toEqual(['postgres', '-w[redacted]', '-d', 'postgres']);
+});
+
+test('passwords are found in imported files, but the names of programs and folders stay', () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'store-setup-'));
+  const files = {
+    'store.mjs': "import login from './login.json' with { type: 'json' };\nawait import('./more.mjs');",
+    'login.json': '{ "password": "sunshine", "a_pw": "redis", "b_pw": "data" }',
+    'more.mjs': 'export const adminPass = `moonlight`;',
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder.path, name), text);
+  const origin = launched(({ directory }) => ({
+    command: ['redis-server', `${directory}/redis.conf`, 'sunshine', 'moonlight'],
+  }));
+  const { starts, definition } = describe(origin, { flag: 'system', path: join(folder.path, 'store.mjs') })!;
+  expect(starts[0]?.command).toEqual(['redis-server', '/tmp/data/n1/redis.conf', '[redacted]', '[redacted]']);
+  expect(Object.keys(definition)).toEqual(['store.mjs', 'more.mjs']);
+});
+
+test.each([
+  [true, 'db --user=[redacted]'],
+  [false, 'db --user=root'],
+])("a script is masked only if it is the user's own (%s)", (hasOwnScript, expected) => {
+  const system = { kind: 'store', name: 'db', origin: { kind: 'compose' }, commands: { hasOwnScript } };
+  const plan = { source: null, systemOptions: { password: 'root' }, masks: { password: '$HARNESS_PASSWORD' } };
+  expect(hideInScript({ system, plan } as unknown as Test, 'db --user=root')).toBe(expected);
 });
 
 test("a command that ignores its port keeps the store's own", () => {

@@ -2,8 +2,8 @@
  * Describes for a bug report how the nodes of a store were started. The description works on any machine, and may be
  * published.
  */
-import { readFileSync } from 'node:fs';
-import { basename, dirname, resolve } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, dirname, isAbsolute, resolve } from 'node:path';
 import type { NodeSetup, StoreSetup } from '../../../core/command-steps.ts';
 import { ignoreErrors } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/ids.ts';
@@ -23,8 +23,10 @@ const maxSearchedFiles = 100;
 
 const sourceName = /^\S+\.(?:py|[cm]?[jt]s|sh|rb|pl|lua)$/;
 
-const readSource = (path: string): string | null =>
-  sourceName.test(basename(path)) ? ignoreErrors(() => readFileSync(path, 'utf8')) : null;
+const searchedName = /\.(?:[cm]?[jt]s|json)$/;
+
+const readSource = (path: string, name = sourceName): string | null =>
+  name.test(basename(path)) ? ignoreErrors(() => readFileSync(path, 'utf8')) : null;
 
 const isQuotable = (text: string): boolean => text.length <= maxSourceLength;
 
@@ -58,7 +60,7 @@ export function listPasswords({ system, plan }: Test, moreCode: readonly string[
   const starts = system.kind === 'store' && system.origin.kind === 'launched' ? listLaunches(system, plan) : [];
   const found = [
     ...Object.keys(plan.masks ?? {}).map((name) => String(plan.systemOptions[name])),
-    ...[...readDefinition(plan).values(), ...moreCode].flatMap((code) => findInSource(code, process.env)),
+    ...[...readDefinition(plan, 'all').values(), ...moreCode].flatMap((code) => findInSource(code, process.env)),
     ...starts.flatMap((start) => {
       const files = Object.entries(start.files);
       const settings = files.filter(([path]) => !sourceName.test(path) || path.endsWith('.sh'));
@@ -68,22 +70,21 @@ export function listPasswords({ system, plan }: Test, moreCode: readonly string[
       ];
     }),
   ];
-  // A password such as `postgres` may also be the name of the store or of its program. Masking that name would break the
-  // commands, and a reader could still tell what it was.
-  const names = [system.name, ...starts.flatMap(listPrograms)];
-  return [...new Set(found)].filter((value) => canMaskEverywhere(value) && !names.includes(value));
+  // A password such as `redis` may also be a part of a name that the commands need, such as `redis-server` or
+  // `/tmp/data`. Masking it would break the commands, and a reader could still tell what it was.
+  const names = [system.name, ...starts.flatMap((start) => [start.folder, ...listPrograms(start)])];
+  const needed = new Set(names.flatMap((name) => [name, ...name.split(/[-_./]/)]));
+  return [...new Set(found)].filter((value) => canMaskEverywhere(value) && !needed.has(value) && !isPath(value));
 }
 
-/**
- * Masks the passwords in a reproduction script if the user's definition has a `script` hook. A built-in hook writes no
- * password, and masking a word such as `root` would break its script.
- */
-export function hideInScript(test: Test, script: string): string {
-  const hasOwnHook = readDefinition(test.plan)
-    .values()
-    .some((code) => /\bscript['"]? *[:(,}=]/.test(code));
-  return hasOwnHook ? hidePasswords(script, listPasswords(test)) : script;
-}
+/** A variable such as `pwd` may hold a folder instead of a password. */
+const isPath = (value: string): boolean => isAbsolute(value) && existsSync(value);
+
+/** Masks the passwords in a reproduction script, if the user's own hook wrote it. */
+export const hideInScript = (test: Test, script: string): string =>
+  test.system.kind === 'store' && test.system.commands?.hasOwnScript === true
+    ? hidePasswords(script, listPasswords(test))
+    : script;
 
 /** Returns the name of the node's program, and those of the programs that a shell script in its command starts. */
 const listPrograms = ({ command }: NodeSetup): readonly string[] => [
@@ -91,15 +92,19 @@ const listPrograms = ({ command }: NodeSetup): readonly string[] => [
   ...(command.join(' ').match(/(?<=\bexec |bin\/)[\w.-]+/g) ?? []),
 ];
 
-/** Reads the user's module that defines the store, and the modules that it imports by a relative path. */
-function readDefinition({ source }: RunPlan): ReadonlyMap<string, string> {
+/**
+ * Reads the user's module that defines the store, and the modules that it imports by a relative path. With `all`, it also
+ * reads imported JSON files and the configuration, which may hold passwords but are not quoted.
+ */
+function readDefinition({ source }: RunPlan, scope?: 'all'): ReadonlyMap<string, string> {
   const files = new Map<string, string>();
   const paths = new Set(source === null || source.client !== undefined ? [] : [resolve(source.path)]);
+  if (scope === 'all' && source?.config !== undefined) paths.add(source.config);
   for (const path of paths) {
-    const text = readSource(path);
+    const text = readSource(path, scope === 'all' ? searchedName : sourceName);
     if (text === null || files.size === maxSearchedFiles) continue;
     files.set(path, text);
-    for (const [, imported = ''] of text.matchAll(/\bfrom ['"](\.\.?\/[^'"\n]+)['"]/g))
+    for (const [, imported = ''] of text.matchAll(/\b(?:from |import\(|require\()['"](\.\.?\/[^'"\n]+)['"]/g))
       paths.add(resolve(dirname(path), imported));
   }
   return files;

@@ -1,4 +1,5 @@
 /** The hooks of the workload `commands` for etcd. */
+import { markBuiltIn } from '../../../../src/core/store-commands.ts';
 import type { Etcd3, IHashKVResponse } from 'etcd3';
 import { pluralize } from '../../../../src/core/format.ts';
 import type { CommandFields } from '../../../../src/store-api/commands/command-fields.ts';
@@ -99,7 +100,7 @@ export const etcdCommands: Required<Omit<CommandFields<Client, StoreAddress>, 'm
     isAtomic: () => true,
     format: ({ type, body }: EtcdCommand) => `${type} ${JSON.stringify(body)}`,
     simplify,
-    script: writeScript,
+    script: markBuiltIn(writeScript),
     scriptJudges: true,
     notation:
       'A command is a path below `/v3/` and the JSON to post to it. The fields `key`, `range_end` and `value` are shown as text, and must be sent in Base64. `<revision+N>` is the current revision plus N.',

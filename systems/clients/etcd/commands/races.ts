@@ -6,7 +6,7 @@ import type { Etcd3 } from 'etcd3';
 import type { Json } from '../../../../src/core/json.ts';
 import type { Race } from '../../../../src/core/race.ts';
 import type { Random } from '../../../../src/core/random.ts';
-import type { Dump } from '../../../../src/core/store-commands.ts';
+import { type Dump, markBuiltIn } from '../../../../src/core/store-commands.ts';
 import { raceShapes } from '../../../../src/store-api/commands/races/default-races.ts';
 import type { RaceHooks } from '../../../../src/store-api/commands/races/race-hooks.ts';
 import type { StoreAddress } from '../../../../src/store-api/definition.ts';
@@ -95,11 +95,11 @@ export const races: Partial<RaceHooks<Client, StoreAddress, RacingRequest>> = {
     const { kvs } = normalize(reply, base) as { readonly kvs: readonly { readonly key: string }[] };
     return Object.fromEntries(kvs.map(({ key, ...facets }) => [key, facets])) as Dump;
   },
-  script(failure) {
+  script: markBuiltIn((failure) => {
     const { nodes, options, starts } = failure;
     const empty = { nodes, options, starts, steps: [], object: undefined, hasCrashed: false };
     return writeScript({ ...empty, rule: 'race' }, defineRaceJudge(failure, requests));
-  },
+  }),
   // Every request here is linearizable, whatever the options of the other workloads say.
   model: () => 'linearizable',
   usesOneNode: false,

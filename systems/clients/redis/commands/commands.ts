@@ -1,4 +1,5 @@
 /** The hooks of the workload `commands` for Redis, Valkey and Kvrocks. */
+import { markBuiltIn } from '../../../../src/core/store-commands.ts';
 import { UsageError } from '../../../../src/core/errors.ts';
 import { joinNames } from '../../../../src/core/format.ts';
 import type { CommandFields } from '../../../../src/store-api/commands/command-fields.ts';
@@ -125,7 +126,7 @@ export const redisCommands: Required<Omit<CommandFields<CommandClient, StoreAddr
     kinds: ({ commands }: ServerDescription) => commands.map(({ name }) => name.replace(/\|.*/, '').toUpperCase()),
     format,
     simplify,
-    script: writeScript,
+    script: markBuiltIn(writeScript),
     scriptJudges: true,
     parse,
     fileSuffix: '.redis',

@@ -2,7 +2,7 @@
 import type { Json } from '../../../../src/core/json.ts';
 import type { Race } from '../../../../src/core/race.ts';
 import type { Random } from '../../../../src/core/random.ts';
-import type { Dump } from '../../../../src/core/store-commands.ts';
+import { type Dump, markBuiltIn } from '../../../../src/core/store-commands.ts';
 import { raceShapes } from '../../../../src/store-api/commands/races/default-races.ts';
 import type { RaceHooks } from '../../../../src/store-api/commands/races/race-hooks.ts';
 import type { StoreAddress } from '../../../../src/store-api/definition.ts';
@@ -158,7 +158,7 @@ export const races: Partial<RaceHooks<Connection, StoreAddress, Command, ServerD
     return !isWords(command) && command.batch === 'pipeline' ? replies : throwIfError(replies.at(-1) ?? null);
   },
   dump,
-  script: writeRaceScript,
+  script: markBuiltIn(writeRaceScript),
   // A server runs each command atomically, but a replica may lag.
   model: () => 'linearizable',
   usesOneNode: true,

@@ -1,4 +1,5 @@
 /** The hooks of the workload `races` for any SQL engine. */
+import { markBuiltIn } from '../../../../src/core/store-commands.ts';
 import type { RaceModel } from '../../../../src/core/race.ts';
 import { anyTransactionModels } from '../../../../src/protocol/guarantees.ts';
 import type { RaceHooks } from '../../../../src/store-api/commands/races/race-hooks.ts';
@@ -45,7 +46,7 @@ export function createRaceHooks<C>(
     dump: (client) => dumpTables(sessionOf(client)),
     check: (client, dump, accepted) => checkTables(sessionOf(client), dump, accepted),
     restore,
-    script: (failure) => writeRaceScript(failure, engine),
+    script: markBuiltIn((failure) => writeRaceScript(failure, engine)),
     model: (address) => findModel(dialect, address),
     usesOneNode: true,
   };
