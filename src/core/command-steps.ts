@@ -28,7 +28,7 @@ export interface StoreSetup {
   readonly starts: readonly NodeSetup[];
   /** The names of the Compose files, without their folders. */
   readonly composeFiles: readonly string[];
-  /** The source code of a user's definition, by the name of each file. */
+  /** The source code of a user's definition, by each file's path from the definition's folder. */
   readonly definition: { readonly [name: string]: string };
   /** Whether the files in `definition` have a `setup` function. */
   readonly hasOwnSetup: boolean;

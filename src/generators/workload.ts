@@ -206,8 +206,8 @@ export interface RunContext {
   readonly timeout: number;
   /** Describes how a store was started, for a bug report. */
   readonly describeSetup?: () => StoreSetup | undefined;
-  /** Masks the store's passwords in the reproduction script of a bug report. */
-  readonly hideInScript?: (script: string) => string;
+  /** Masks the store's passwords in the script of a bug report. `steps` are the commands that the script repeats. */
+  readonly hideInScript?: (script: string, steps: readonly string[]) => string;
 }
 
 export interface PastFault {

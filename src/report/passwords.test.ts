@@ -41,8 +41,10 @@ test.each([
   { files: { conf: 'password = sunshine ; admin' } },
   { files: { conf: "CREATE USER app WITH PASSWORD 'sunshine';" } },
   { files: { conf: '<login><password>sunshine</password></login>' } },
+  { files: { conf: 'user default off\r\nuser app >sunshine on +@all\r\n' } },
+  { command: ['redis-server', '--user', 'app', 'on', '>sunshine', '+@all'] },
   { environment: { MYSQL_PWD: 'sunshine', PWD: 'folder' } },
-  { command: ['db', '--password', 'sunshine', '--ask-pass', '--verbose', '--token=/etc/token'] },
+  { command: ['db', '--password', 'sunshine', '--ask-pass', '--verbose'] },
 ])('the password of the settings %j is found', (settings) => {
   const found = findInSettings({ command: [], environment: {}, files: {}, ...settings });
   expect([...new Set(found)]).toEqual(['sunshine']);

@@ -1,6 +1,6 @@
 /**
- * Finds the passwords of a store's definition, and masks them by value. A password that is recognized in one place, as in
- * `const password = 'sunshine'`, is then also masked where nothing reveals it, as in `bind('admin', 'sunshine')` or a log.
+ * Finds passwords in source code and in settings, and masks their values in any text. For example, once
+ * `const password = 'sunshine'` is found, `sunshine` is also masked in `bind('admin', 'sunshine')` and in a log.
  */
 import type { NodeSetup } from '../core/command-steps.ts';
 import { ignoreErrors } from '../core/errors.ts';
@@ -8,8 +8,8 @@ import { isCredentialName } from '../core/hide-credentials.ts';
 import { listEncodings, matchSpellings, redactDistinct } from '../core/secrets.ts';
 
 /**
- * Whether a name stands for a password, such as `adminPass`, OpenLDAP's `rootpw` or `MYSQL_PWD`. The shell's `PWD` does
- * not.
+ * Whether a name stands for a password, such as `adminPass`, OpenLDAP's `rootpw` or `MYSQL_PWD`. The shell's variable
+ * `PWD` holds a folder, so it does not match.
  */
 const namesPassword = (name: string): boolean =>
   /(?:pass(?:word|wd|phrase)|secret|requirepass|(?:master|primary)auth|pw|(?<![a-z])pass)\d*$/i.test(name) ||
@@ -17,7 +17,7 @@ const namesPassword = (name: string): boolean =>
 
 const namesCredential = (name: string): boolean => namesPassword(name) || isCredentialName(name);
 
-/** Whether a value is unlikely to be a part of an ordinary word: it has twelve characters, or six with a digit. */
+/** Whether a value is unlikely to occur by chance. It needs at least twelve characters, or six including a digit. */
 const isDistinctive = (value: string): boolean => value.length >= (/\d/.test(value) ? 6 : 12);
 
 /** A name such as `token` or `SORT_KEY` often holds an ordinary word, so its value counts only if it is distinctive. */
@@ -30,7 +30,10 @@ const literal = String.raw`"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|\x60(?:(?!\$\
 /** A literal, or an expression such as `process.env.PW`, `env['PW']` or `getenv('PW')`. */
 const operand = String.raw`${literal}|[\w$]+(?:\??\.[\w$]+)*(?:\[[^\]\n]*\]|\([^()\n]*\))?`;
 
-/** Captures a name and all its alternative values, as in `password: string = process.env.PW ?? 'sunshine'`. */
+/**
+ * Matches an assignment such as `password: string = process.env.PW ?? 'sunshine'`. It captures the name, and the values
+ * on the right side with the operators between them.
+ */
 const assignment = new RegExp(
   String.raw`(?<![\w-])([\w-]+)["'\]!]{0,3}(?:\??: [\w| ]{1,40}(?==))?\s*(?:[:=]|\?\?=?|\|\|=?)\s*` +
     String.raw`(?=((?:${operand})(?:(?:!?\s*(?:\?\?|\|\||or\b)|\s+[?:])\s*(?:${operand})){0,9}))`,
@@ -68,6 +71,10 @@ const listUrlPasswords = (text: string): readonly string[] =>
     ignoreErrors(() => decodeURIComponent(coded)) ?? coded,
   ]);
 
+/** Returns the passwords in access rules of Redis or Valkey, such as `user app on >sunshine +@all`. */
+const listAclPasswords = (text: string): readonly string[] =>
+  (text.match(/\buser \S{1,100}(?=.{0,1000} on\b).*/g) ?? []).flatMap((rule) => rule.match(/(?<= >)[^\s"']+/g) ?? []);
+
 /** Returns the passwords that source code contains, and those that it reads from the environment `variables`. */
 export function findInSource(code: string, variables: NodeJS.Dict<string>): readonly string[] {
   const listValues = (text: string): readonly string[] =>
@@ -99,15 +106,20 @@ export function findInSettings({
     ),
     ...texts.flatMap((text) => settingForms.flatMap((form) => Array.from(text.matchAll(form), (m) => m.slice(1)))),
   ];
-  // OpenLDAP calls a password `credentials`. `findInSource` ignores that name, because it is also an option of `fetch`.
+  // In OpenLDAP's settings, `credentials` is a password. In source code it may be `fetch`'s option, so only this function
+  // looks for that name.
   const values = settings.flatMap(([name = '', text = '']) =>
     unquote(text).filter((value) => isPassword(name, value) || name === 'credentials'),
   );
-  // A value that starts like a path or like the next flag is not a password.
-  return [...values.filter((value) => !/^(?:\/|--)/.test(value)), ...texts.flatMap(listUrlPasswords)];
+  // In `--ask-pass --verbose`, the second word is another flag and not a password.
+  return [
+    ...values.filter((value) => !value.startsWith('--')),
+    ...texts.flatMap(listUrlPasswords),
+    ...[command.join(' '), ...Object.values(files)].flatMap(listAclPasswords),
+  ];
 }
 
-/** A longer value, such as a private key, is masked only where its name or format reveals it. */
+/** `hidePasswords` cannot mask a much longer value, because its regular expression would be too large to compile. */
 const maxLength = 1000;
 
 /**
@@ -130,8 +142,8 @@ function toPattern(value: string): string {
 }
 
 /**
- * Masks the passwords, also in their encoded and escaped forms. It also masks each long secret that `addSecrets` knows,
- * such as one from a Compose file.
+ * Replaces each password with `[redacted]`, even if it is encoded or escaped. The long secrets that were registered with
+ * `addSecrets`, such as those of a Compose file, are replaced too.
  */
 export function hidePasswords(text: string, passwords: readonly string[]): string {
   const patterns = passwords

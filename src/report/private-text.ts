@@ -27,13 +27,14 @@ export const hideSecrets = (text: string): string =>
     '',
   );
 
-/** Matches the folders that have the same meaning on every machine, and the neutral folders of the nodes. */
-const commonPath = /^\/(?:usr|s?bin|lib\w*|etc|dev|proc|sys|run|var\/(?:lib|log|run)|tmp\/data)\//;
+/** Whether a path is in a folder that every machine has, such as `/etc`, or in a node's folder under `/tmp/data`. */
+export const isCommonPath = (path: string): boolean =>
+  /^\/(?:usr|s?bin|lib\w*|etc|dev|proc|sys|run|var\/(?:lib|log|run)|tmp\/data)\//.test(`${path}/`);
 
 /** A path is replaced only if its first two parts exist here, because a URL's path or a key may look the same. */
 export const hidePaths = (text: string): string =>
   text.replaceAll(/(?:(?<![\w.$)}/])|(?<=file:\/\/))((?:\/[\w.@+-]+){2})(?:\/[\w.@+-]+)*/g, (path, start: string) =>
-    commonPath.test(`${path}/`) || !existsSync(start) ? path : `/path/to/${basename(path)}`,
+    isCommonPath(path) || !existsSync(start) ? path : `/path/to/${basename(path)}`,
   );
 
 export const hidePrivateText = (text: string): string => hidePaths(hideSecrets(text));

@@ -26,7 +26,7 @@ import {
 } from './explain/trace/message-trace.ts';
 import { collectGarbage } from './gc.ts';
 import type { CheckLimits } from './judge/models/model-reports.ts';
-import { listPasswords } from './judge/models/store-setup.ts';
+import { listPasswords } from './setup/list-passwords.ts';
 import { listWarnings } from './judge/observation-effects.ts';
 import type { Recording } from './facts/recording.ts';
 import { analyze } from './analysis/analyze.ts';

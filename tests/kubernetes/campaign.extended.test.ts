@@ -122,7 +122,11 @@ describe('a nightly search on Kubernetes', needs(whyNoCluster), () => {
   });
 
   test.for([
-    ['nothing', {}, /stores run on virtual time on this machine\. To try a store/],
+    [
+      'nothing',
+      {},
+      /stores run on virtual time on this machine\.(?: A seed may not repeat, because the CPU [^.]+\.)? To try a store/,
+    ],
     ['its seccomp profile', { seccompProfile: { type: 'RuntimeDefault' } }, /seccompProfile\.type to Unconfined/],
     ['its volume at /tmp', { hasNoTmp: true }, /in an image cannot be simulated, .* mount a volume at \/tmp/],
   ] as const)('doctor names what is missing if a pod lacks %s', async ([, change, expected]) => {

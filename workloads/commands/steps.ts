@@ -50,11 +50,12 @@ export function listSteps(
     error: breach !== undefined && 'text' in breach ? breach.text : undefined,
     starts: setup?.starts,
   });
+  const lines = distinct.flatMap(({ line }) => line ?? []);
   return {
-    lines: distinct.flatMap(({ line }) => line ?? []),
+    lines,
     ...(syntax.notation !== undefined && { notation: syntax.notation }),
     ...(script !== undefined && {
-      script: hideInScript?.(script) ?? script,
+      script: hideInScript?.(script, lines) ?? script,
       ...(syntax.scriptJudges === true && { scriptJudges: true }),
     }),
     ...(breach && { rule: breach.rule }),

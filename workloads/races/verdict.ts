@@ -267,6 +267,7 @@ function describeFailure(
             sentence: `After ${race.sessions.length === 1 ? 'a single session' : `${race.sessions.length} concurrent sessions`}, ${result!.problem}. ${rate}.`,
           };
   const setup = run.describeSetup?.();
+  const lines = [formatRace(syntax, race)];
   const script =
     faulty === undefined &&
     syntax.script?.({ ...describeRace(failed), nodes: run.nodes, options: run.options, starts: setup?.starts });
@@ -276,10 +277,10 @@ function describeFailure(
     violation: { ...violation, offending: operation, others: [] },
     tally: { ...tally, suspects: [...new Set(kinds.flat())] },
     steps: {
-      lines: [formatRace(syntax, race)],
+      lines,
       rule: 'race',
       ...(setup && { setup }),
-      ...(script && { script: run.hideInScript?.(script) ?? script, scriptJudges: true }),
+      ...(script && { script: run.hideInScript?.(script, lines) ?? script, scriptJudges: true }),
     },
     evidence: { breach: { comparisons: [], commandCount: 0, steps: [], race: evidence } },
   };

@@ -21,7 +21,7 @@ import type {
 } from '../../report/bug-facts.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import { listPasswords } from '../../run/judge/models/store-setup.ts';
+import { listPasswords } from '../../run/setup/list-passwords.ts';
 import { type Test, survivalOf, systemOptionsOf } from '../../run/plan/plan.ts';
 import { marksOf } from '../../run/history/marks.ts';
 import { createLogReader } from '../../run/history/node-logs.ts';

@@ -8,7 +8,7 @@ import { deserialize, serialize } from 'node:v8';
 import { ignoreErrors } from '../../core/errors.ts';
 import { inResultsFolder } from '../../core/machine-error.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import { listPasswords } from '../../run/judge/models/store-setup.ts';
+import { listPasswords } from '../../run/setup/list-passwords.ts';
 import { replayCommand } from '../../run/plan/command.ts';
 import { type Test, runName } from '../../run/plan/plan.ts';
 import { makeFolder } from '../../run/results/atomic-write.ts';

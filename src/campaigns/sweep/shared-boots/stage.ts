@@ -139,8 +139,8 @@ export class BootStage {
 
   /**
    * Starts the system and runs the cases. Returns null if the run was aborted, because its history then proves nothing.
-   * To keep the results of finished cases, Ctrl-C lets a run that has any complete its current case and its final
-   * reads, as the time limit `--for` does. A run that confirms a `suspect` is aborted at once.
+   * After Ctrl-C, the current case and the final reads get up to `maxFinishingMs` to finish, so that the results so far
+   * are kept. A run that repeats a `suspect` case to confirm its failure is aborted at once.
    */
   async #boot(run: RunBoot, cases: readonly BootCase[], suspect?: BootCase): Promise<CheckedBoot | null> {
     const { first, observer, signal: interrupt } = this.#options;

@@ -6,7 +6,8 @@ import type { FindingReport } from '../../../report/run-report.ts';
 import type { LoggedFault } from '../../facts/fault-log.ts';
 import { type Test, scriptIn } from '../../plan/plan.ts';
 import { exceedsSurvival, whyMayStayDown } from '../../plan/survival.ts';
-import { describeSetup, hideInScript } from './store-setup.ts';
+import { describeSetup } from '../../setup/describe-setup.ts';
+import { hideInScript } from '../../setup/list-passwords.ts';
 
 export function describeRun(
   test: Test,
@@ -25,7 +26,7 @@ export function describeRun(
     isScript: scriptIn(plan) !== undefined,
     timeout: plan.attemptTimeout,
     describeSetup: () => describeSetup(test),
-    hideInScript: (script) => hideInScript(test, script),
+    hideInScript: (script, steps) => hideInScript(test, script, steps),
   };
 }
 

@@ -1,10 +1,11 @@
-import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { LaunchContext, NodeLaunch } from '../../../protocol/store-node.ts';
-import type { Test } from '../../plan/plan.ts';
-import { describeSetup, hideInScript } from './store-setup.ts';
+import type { LaunchContext, NodeLaunch } from '../../protocol/store-node.ts';
+import type { Test } from '../plan/plan.ts';
+import { describeSetup } from './describe-setup.ts';
+import { hideInScript } from './list-passwords.ts';
 
 function describe(origin: object, source: object | null = null) {
   const sources = () => ({ setup: 'setup(client) {\n}' });
@@ -74,12 +75,49 @@ test('passwords are found in imported files, but the names of programs and folde
 });
 
 test.each([
-  [true, 'db --user=[redacted]'],
-  [false, 'db --user=root'],
-])("a script is masked only if it is the user's own (%s)", (hasOwnScript, expected) => {
+  ["import './login.js';", 'login.js'],
+  ["const login = require('./login');", 'login.cjs'],
+  ['import login from "./login";', 'login/index.ts'],
+  ["import login from './login.js';", 'login.ts'],
+])('%s leads to the password in %s', (code, name) => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'store-setup-'));
+  const path = join(folder.path, 'store.ts');
+  writeFileSync(path, code);
+  mkdirSync(dirname(join(folder.path, name)), { recursive: true });
+  writeFileSync(join(folder.path, name), "const password = 'sunshine';");
+  const origin = launched(() => ({ command: ['db', 'sunshine'] }));
+  expect(describe(origin, { flag: 'system', path })?.starts[0]?.command).toEqual(['db', '[redacted]']);
+});
+
+test('imported files with the same name are both quoted, and an import in a comment is not', () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'store-setup-'));
+  const path = join(folder.path, 'my store.ts');
+  writeFileSync(path, "import './a';\nimport './b';\n// import './c';");
+  for (const name of ['a', 'b', 'c']) {
+    mkdirSync(join(folder.path, name));
+    writeFileSync(join(folder.path, name, 'index.ts'), name);
+  }
+  const origin = launched(() => ({ command: ['db'] }));
+  const { definition } = describe(origin, { flag: 'system', path })!;
+  expect(Object.keys(definition)).toEqual(['my store.ts', 'a/index.ts', 'b/index.ts']);
+});
+
+test('a password that starts with a slash is masked, and a path is not', () => {
+  const origin = launched(({ directory }) => ({
+    command: ['db', '/k9Qz81xPa7', `${directory}/login`, '/run/secrets/db'],
+    files: { conf: `rootpw /k9Qz81xPa7\nbindpw ${directory}/login\nuserpw /run/secrets/db` },
+  }));
+  expect(describe(origin)?.starts[0]?.command).toEqual(['db', '[redacted]', '/tmp/data/n1/login', '/run/secrets/db']);
+});
+
+test.each([
+  ["the user's script", true, 'GET k', 'db --user=[redacted]'],
+  ['a built-in script whose steps have the password', false, 'AUTH root', 'db --user=[redacted]'],
+  ['any other built-in script', false, 'GET k', 'db --user=root'],
+])('%s (own hook: %s, step: %s) becomes %j', (_, hasOwnScript, step, expected) => {
   const system = { kind: 'store', name: 'db', origin: { kind: 'compose' }, commands: { hasOwnScript } };
   const plan = { source: null, systemOptions: { password: 'root' }, masks: { password: '$HARNESS_PASSWORD' } };
-  expect(hideInScript({ system, plan } as unknown as Test, 'db --user=root')).toBe(expected);
+  expect(hideInScript({ system, plan } as unknown as Test, 'db --user=root', [step])).toBe(expected);
 });
 
 test("a command that ignores its port keeps the store's own", () => {
