@@ -73,7 +73,10 @@ const listUrlPasswords = (text: string): readonly string[] =>
 
 /** Returns the passwords in access rules of Redis or Valkey, such as `user app on >sunshine +@all`. */
 const listAclPasswords = (text: string): readonly string[] =>
-  (text.match(/\buser \S{1,100}(?=.{0,1000} on\b).*/g) ?? []).flatMap((rule) => rule.match(/(?<= >)[^\s"']+/g) ?? []);
+  (text.match(/\buser[ \t].*/g) ?? [])
+    .map((rule) => rule.split(/[\s"']+/))
+    .filter((words) => words.includes('on'))
+    .flatMap((words) => words.flatMap((word) => (word.startsWith('>') ? word.slice(1) : [])));
 
 /** Returns the passwords that source code contains, and those that it reads from the environment `variables`. */
 export function findInSource(code: string, variables: NodeJS.Dict<string>): readonly string[] {
