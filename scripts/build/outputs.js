@@ -15,6 +15,7 @@ export const commandLine = {
     'control-program',
     'cli/completion',
     'campaigns/seeds/seed-program',
+    'campaigns/seeds/confined-program',
     'campaigns/seeds/isolated-program',
     'campaigns/sweep/shared-boots/boot-worker',
     'catalogue/store-client',

@@ -10,6 +10,7 @@ import type { Environment } from '../environments/environment.ts';
 import { simulation } from '../environments/simulation/simulation.ts';
 import { isProgramFolder } from '../protocol/store-node.ts';
 import type { System } from '../protocol/system.ts';
+import { chooseConfinement } from '../run/confinement.ts';
 import type { PlanRequest } from '../run/plan/expand.ts';
 import { type RunningCluster, type Source, type Test, isProgramSource } from '../run/plan/plan.ts';
 import { shapesPackets } from '../run/schedule/selection.ts';
@@ -25,14 +26,21 @@ export interface ChosenEnvironment {
 /** An environment that has not been opened yet. Opening it may be slow and may fail. */
 export interface EnvironmentChoice extends Pick<
   Environment,
-  'name' | 'faults' | 'limitations' | 'protocolLimitations' | 'storeFaults' | 'storeLimitations' | 'listMembers'
+  | 'name'
+  | 'faults'
+  | 'limitations'
+  | 'protocolLimitations'
+  | 'storeFaults'
+  | 'storeLimitations'
+  | 'listMembers'
+  | 'confinedProcess'
 > {
   readonly reason: string;
   readonly open: (options: Omit<DockerOptions, 'limits'> & { readonly pull: PullPolicy }) => Promise<Environment>;
 }
 
 /** The program that each node process runs. */
-const nodeProgram = new URL('../cli/node-bundle.js', import.meta.url);
+export const nodeProgram: URL = new URL('../cli/node-bundle.js', import.meta.url);
 
 export const simulated = (): ChosenEnvironment => ({ environment: simulation(), reason: '--env sim was given' });
 
@@ -77,6 +85,7 @@ export async function openEnvironment(
   { pull, observer }: { readonly pull: PullPolicy; readonly observer: Pick<Observer, 'emit'> },
   signal: AbortSignal,
 ): Promise<ChosenEnvironment> {
+  for (const test of tests) chooseConfinement(test, choice);
   const tryPackets = tests.some(({ selections }) => selections.some(shapesPackets));
   const environment = await choice.open({ tryPackets, pull, progress: (text) => note(observer, text), signal });
   return { environment, reason: choice.reason };
@@ -150,6 +159,7 @@ function toChoice(environment: Environment, reason: string, limits: Partial<Node
     protocolLimitations,
     storeFaults,
     storeLimitations,
+    confinedProcess: environment.confinedProcess,
     reason,
     ...(environment.listMembers && { listMembers: environment.listMembers.bind(environment) }),
     open: async () => environment,

@@ -12,16 +12,18 @@ import { type Draft, draftFromMembers, readComposeOrigin, resolveStore } from '.
 import type { Selection } from '../catalogue/selection.ts';
 import { UsageError, invariant, isUsageError } from '../core/errors.ts';
 import { withoutVariant } from '../core/options/nemesis-list.ts';
+import { BlockedAttempts } from '../environments/blocked-attempts.ts';
 import { findHandover } from '../environments/control-handover.ts';
 import { resolvePullPolicy } from '../environments/docker/images/pull-policy.ts';
 import { formatEntry } from '../protocol/member-entries.ts';
 import { type ComposeOrigin, type Origin, type PodsOrigin, hasMembers } from '../protocol/origin.ts';
 import { composeNeedsDocker } from '../protocol/store-accessors.ts';
 import type { StoreSystem } from '../protocol/system.ts';
+import { addBlocked, listRelevant } from '../run/confinement.ts';
 import { optionsWithByzantine } from '../run/plan/byzantine.ts';
 import { expand } from '../run/plan/expand.ts';
 import type { Source } from '../run/plan/plan.ts';
-import { needsOwnData } from '../run/plan/load.ts';
+import { needsConfinement } from '../run/plan/load.ts';
 import type { DefinedStore } from '../store-api/defined-store.ts';
 import { chooseOrigin } from '../store-api/origin.ts';
 import { type EnvironmentChoice, chooseEnvironment } from './environments.ts';
@@ -187,8 +189,10 @@ async function findEntries(
     const environment = await choice.open({ pull: resolvePullPolicy(pull), progress: note, signal });
     invariant(environment.discover !== undefined, () => `${environment.name} cannot discover nodes`);
     const logFolder = join(store, 'discovery');
-    const settings = { logFolder, start: timing?.start, needsOwnData: needsOwnData(planned) };
-    return await environment.discover({ system, options, open, ...settings }, signal);
+    const blocked = needsConfinement(planned) ? new BlockedAttempts() : undefined;
+    return await environment
+      .discover({ system, options, open, logFolder, start: timing?.start, blocked }, signal)
+      .catch((error: unknown) => Promise.reject(addBlocked(error, listRelevant(blocked?.list() ?? [], system))));
   }, finder.interrupted);
   const advice = `To skip this step or change its result, add --services ${services.join()}`;
   if (reasons.length > 0) note([...reasons.map((reason) => `  ${reason}`), advice].join('\n'));

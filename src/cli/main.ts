@@ -1,11 +1,11 @@
 /** The entry point of the command line. */
 import { describeVersion } from '../campaigns/installation.ts';
-import { UsageError } from '../core/errors.ts';
+import { UnsupportedError, UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import { configureImages } from '../environments/unpacked-images/image-provider.ts';
 import type { WholeProgram } from './check-file.ts';
 import { ContainerNeeded } from '../frontend/container-needed.ts';
-import { loadChoices, noChoices } from '../frontend/options/flag.ts';
+import { loadChoices, noChoices, readOptions } from '../frontend/options/flag.ts';
 import { reportWaits } from '../frontend/silence.ts';
 import { type Terminal, createTerminal } from '../frontend/terminal.ts';
 import { terminalWidth } from './columns.ts';
@@ -70,7 +70,11 @@ async function dispatch(argv: readonly string[], screen: Terminal): Promise<numb
   try {
     if (jsonFile === undefined || 'json-file' in table) return await run(values, own);
     return await (await import('./json-file.ts')).runToJsonFile(run, values, jsonFile, own);
-  } catch (error) {
+  } catch (thrown) {
+    const error =
+      thrown instanceof UnsupportedError
+        ? await (await import('../frontend/placement.ts')).placeUnconfined(thrown, readOptions<object>(table, values))
+        : thrown;
     if (!(error instanceof ContainerNeeded)) throw error;
     const { continueInContainer } = await import('../frontend/control-container.ts');
     const { engine, message, simulation } = error;

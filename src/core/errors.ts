@@ -78,5 +78,5 @@ export const clauseOf = (thrown: unknown): string => messageOf(thrown).replace(/
 /** A node program or a simulated server failed before it had completed its setup. */
 export class StartupError extends UsageError {}
 
-/** A workload that deletes data was refused, because the store may have data that the run has not created. */
-export class ForeignDataError extends UsageError {}
+/** A run has no verdict, because harness has kept it from reaching a server or a file outside the run. */
+export class BlockedError extends UsageError {}

@@ -22,6 +22,8 @@ const minDistinctLength = 12;
 
 /** The secrets that this thread has seen, in each of their encodings. */
 const known = new Set<string>();
+/** The same secrets, as they were added. */
+const added = new Set<string>();
 let pattern: RegExp | null = null;
 /** Matches only the secrets that are too long to occur by chance. */
 let distinctPattern: RegExp | null = null;
@@ -64,12 +66,17 @@ export function matchSpellings(character: string): string {
 /** Makes `redact` remove these values from now on. */
 export function addSecrets(values: readonly (string | undefined)[]): void {
   const { size } = known;
-  for (const value of values)
-    if (value !== undefined && value.trim() !== '') for (const text of listEncodings(value)) known.add(text);
+  for (const value of values) {
+    if (value === undefined || value.trim() === '') continue;
+    added.add(value);
+    for (const text of listEncodings(value)) known.add(text);
+  }
   if (known.size === size) return;
   pattern = matchAny([...known]);
   distinctPattern = matchAny([...known].filter(({ length }) => length >= minDistinctLength));
 }
+
+export const listKnownSecrets = (): readonly string[] => [...added];
 
 function matchAny(secrets: readonly string[]): RegExp | null {
   const alternatives = secrets

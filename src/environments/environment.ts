@@ -16,6 +16,7 @@ import type { SystemOptions } from '../protocol/protocol.ts';
 import type { Member, OpenQuestions } from '../protocol/members.ts';
 import type { Bug, StoreSystem, System } from '../protocol/system.ts';
 import type { ClientId, MessageCounters, RequestBody, ResponseBody } from '../protocol/wire.ts';
+import type { BlockedAttempts } from './blocked-attempts.ts';
 import type { Fault, FaultKind, Faults, FaultVariant, Link } from './faults.ts';
 import type { SeenSite } from '../core/observed/messages.ts';
 import type { ProgramDebugger } from './program-process.ts';
@@ -45,6 +46,8 @@ export interface Environment {
    * reject; the cluster reports them through `findings` and `observations`.
    */
   deploy(deployment: Deployment, signal: AbortSignal): Promise<Cluster>;
+  /** Set if the environment confines a run by moving it into another process, instead of in `deploy`. */
+  readonly confinedProcess?: ConfinedProcesses | undefined;
   /** Lists the members that already run, such as the pods of a namespace. It changes nothing. */
   listMembers?(): Promise<readonly Member[]>;
   /**
@@ -52,6 +55,33 @@ export interface Environment {
    * starts the project and removes it afterward.
    */
   discover?(request: DiscoveryRequest, signal: AbortSignal): Promise<Discovery>;
+}
+
+export interface MachineLimitation {
+  /** Why something does not work on this machine. It follows the word "because". */
+  readonly cause: string;
+  /** A sentence without its period. */
+  readonly fix?: string | undefined;
+}
+
+export interface ConfinedProcesses {
+  /** Returns null if this machine can confine a process. */
+  findLimitation(): MachineLimitation | null;
+  /** Starts the program that records a run; see `run/confined-record.ts`. */
+  start(request: ConfinedRequest): Promise<ConfinedProcess>;
+}
+
+export interface ConfinedRequest {
+  /** The existing folders that the process may change, apart from its temporary files. */
+  readonly folders: readonly string[];
+  readonly clientMayReach: readonly string[];
+}
+
+export interface ConfinedProcess extends AsyncDisposable {
+  send(message: object): void;
+  readonly messages: AsyncIterable<unknown>;
+  /** Resolves to the process's signal or exit code, as in `code 1`. */
+  readonly ended: Promise<string>;
 }
 
 export interface DiscoveryRequest {
@@ -63,10 +93,8 @@ export interface DiscoveryRequest {
   readonly logFolder: string;
   /** The start timeout that the user has set, as with `--timing start=60s`. */
   readonly start: Duration | undefined;
-  /**
-   * Whether discovery must check that the store has no user data before writing to it. See `Deployment.needsOwnData`.
-   */
-  readonly needsOwnData?: boolean;
+  /** Discovery runs the setup and writes test keys, so it is confined if the run will be. See `Deployment.blocked`. */
+  readonly blocked?: BlockedAttempts | undefined;
 }
 
 export interface Discovery {
@@ -125,9 +153,10 @@ export interface Deployment {
    */
   readonly hasDiskFaults?: boolean;
   /**
-   * Set if the workload deletes data. The start then fails if the store may have data that this run has not created.
+   * Set if the run is confined, because its workload deletes data. From the store's setup on, the nodes and the client
+   * must reach nothing outside the run. The cluster adds what it has blocked, at the latest when it is disposed of.
    */
-  readonly needsOwnData?: boolean;
+  readonly blocked?: BlockedAttempts | undefined;
   /** Whether the run injects clock faults. Applies only to stores run as local processes. */
   readonly hasClockFaults?: boolean;
   /** Set if the nodes of a store start on an old version. */

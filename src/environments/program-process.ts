@@ -1,4 +1,5 @@
 /** The interface between a node and the operating-system processes that run its program. */
+import type { BlockedAttempt } from './blocked-attempts.ts';
 import type { Instant, Now } from '../core/time.ts';
 
 /** Describes one incarnation of a node program. */
@@ -27,6 +28,8 @@ export interface ProgramLaunch {
    * ...".
    */
   readonly onRefusal?: (call: string) => void;
+  /** If set, a supervised server can change none of the machine's files, and this function learns what it has tried. */
+  readonly onBlocked?: ((attempt: BlockedAttempt) => void) | undefined;
   /**
    * If this is a function, a supervised program is told where to write its assertions, and the function receives them.
    * With null, the program gets unused variables of the same size instead, so that it takes the same steps.

@@ -1,5 +1,5 @@
 /**
- * Decides whether a simulation runs on this machine or in the control container. A command asks before it prints or
+ * Decides whether a simulation or a confined run takes place on this machine or in the control container. A command asks before it prints or
  * saves anything, so that the container can run it from the start.
  */
 import { existsSync } from 'node:fs';
@@ -12,9 +12,10 @@ import type { FileOptions, Selection } from '../catalogue/selection.ts';
 import { UnsupportedError, UsageError } from '../core/errors.ts';
 import { isInControlContainer } from '../environments/control-handover.ts';
 import type { Engine } from '../environments/container-engine/engine.ts';
+import type { MachineLimitation } from '../environments/environment.ts';
 import { type SupervisedKind, findLimitation } from '../environments/supervisor/limitations.ts';
-import type { Limitation } from '../environments/supervisor/supervisor-build.ts';
 import { labName } from '../protocol/maelstrom/lab-system.ts';
+import { ConfinementUnavailable } from '../run/confinement.ts';
 import { findOnPath } from '../run/results/find-on-path.ts';
 import { quote, systemArgs } from '../run/plan/command.ts';
 import { type Source, isProgramSource } from '../run/plan/plan.ts';
@@ -29,14 +30,15 @@ export type Placement =
   /** `advice` has whole sentences. */
   | { readonly kind: 'nowhere'; readonly cause: string; readonly advice: readonly string[] };
 
-export async function choosePlacement(needs: SupervisedKind): Promise<Placement> {
+/** `known` is a limitation of this machine that the caller has found. */
+export async function choosePlacement(needs: SupervisedKind, known?: MachineLimitation): Promise<Placement> {
   if (isInControlContainer()) return { kind: 'here' };
   const mode = process.env[switchVariable] || 'auto';
   if (!['auto', 'always', 'never'].includes(mode))
     throw new UsageError(`${switchVariable} must be auto, always or never; got "${mode}".`);
-  const limitation = mode === 'always' ? { cause: `${switchVariable} is always` } : findLimitation(needs);
+  const limitation = known ?? (mode === 'always' ? { cause: `${switchVariable} is always` } : findLimitation(needs));
   if (limitation === null) return { kind: 'here' };
-  const { cause, fix }: Limitation = limitation;
+  const { cause, fix }: MachineLimitation = limitation;
   const refuse = (advice: string): Placement => {
     if (mode === 'always') throw new UsageError(`${cause}. ${advice}`);
     return { kind: 'nowhere', cause, advice: [...(fix === undefined ? [] : [`${fix}.`]), advice] };
@@ -51,6 +53,18 @@ export async function choosePlacement(needs: SupervisedKind): Promise<Placement>
       `${needed} the engine at ${engine.facts.endpoint} cannot see your files. Use a local one: unset DOCKER_HOST; docker context use default`,
     );
   return { kind: 'container', cause, engine };
+}
+
+/** Turns the error of a run that this machine cannot confine into `ContainerNeeded`, or adds why no container can help. */
+export async function placeUnconfined(error: unknown, options: PlacedOptions): Promise<unknown> {
+  if (!(error instanceof ConfinementUnavailable)) return error;
+  const { limitation, test } = error;
+  const placement = await choosePlacement('store', limitation);
+  if (placement.kind === 'here') return error;
+  if (placement.kind === 'nowhere')
+    return new ConfinementUnavailable({ cause: limitation.cause }, test, placement.advice);
+  const simulation = { needs: 'store', options, source: test.plan.source, systems: [test.system] } as const;
+  return new ContainerNeeded(simulation, placement.engine, placement.cause);
 }
 
 /** The options that the command of a refusal keeps. */

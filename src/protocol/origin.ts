@@ -12,6 +12,8 @@ export interface LaunchedOrigin {
   launch(context: LaunchContext): NodeLaunch;
   /** The Debian packages that contain the store. An image is built from them if no other is available. */
   readonly packages: readonly string[] | undefined;
+  /** Set for a store that comes with harness, so that its commands and settings are known. */
+  isBuiltIn?: true;
 }
 
 /**

@@ -215,6 +215,10 @@ interface StoreLayout {
    * explicit value also extends the time for which a crash loop is tolerated while the store starts.
    */
   readonly declaredStartWithin?: Duration;
+  /** The addresses outside a confined run to which the client may connect, as `host:port` or the path of a socket. */
+  readonly clientMayReach?: readonly string[] | undefined;
+  /** The patterns of the addresses, host names and paths whose blocking does not affect the verdict. */
+  readonly worksWithout?: readonly string[] | undefined;
   /** Nodes that start first, one after the other, before all others start together. Default: none. */
   readonly startFirst?: readonly string[];
   /** Set if the definition has an old version to upgrade from. */
@@ -250,11 +254,6 @@ interface StoreAccess {
   connect(host: string, port: number, context: ConnectionContext): Promise<NodeConnection>;
   /** Returns the node's view of its own role. Rejects if the node is not serving. */
   inspect(connection: NodeConnection): Promise<Inspection>;
-  /**
-   * Describes the user data that the node serves, such as `2 keys`. Resolves to null if it has none. If `trustsFolder` is
-   * set, the path of the node's folder is unique to this run, so data stored there does not count as a user's.
-   */
-  findUserData?(connection: NodeConnection, trustsFolder: boolean): Promise<string | null>;
   /** Called once all nodes are serving, with a connection to the first node. */
   setUp?(connection: NodeConnection): Promise<void>;
   /** Removes the run's data from a cluster that outlives the run. */

@@ -11,11 +11,10 @@ import { type Member, type MemberNode, listSecrets, noPort } from '../protocol/m
 import { type ResolvedOrigin, hasMembers, listMembers } from '../protocol/origin.ts';
 import type { ConnectionContext, Endpoint } from '../protocol/store-node.ts';
 import type { StoreSystem } from '../protocol/system.ts';
-import { clientScope } from './address-translation.ts';
+import { clientScope, normalizeAddress } from './address-translation.ts';
 import { AuxiliaryNodes } from './auxiliary-nodes.ts';
 import { CommandClient } from './command-client.ts';
 import { describeSupport, findCommands, hasOwnCommands } from './commands/command-calls.ts';
-import { describeUserData } from './commands/user-data.ts';
 import type { NodeSettings, StoreAddress, StoreClient, StoreDefinition, StoreNode } from './definition.ts';
 import { isRedirect } from './failures.ts';
 import { claimedModels, claimedSurvival, normalizeOptions } from './options.ts';
@@ -81,7 +80,7 @@ export function createStore<C extends StoreClient>(
     load: () => explainMissingPackage(store.name, Promise.resolve(store.load?.())),
     async connect(host, port, place) {
       const address = toStoreAddress(store, { host, port }, place);
-      const scope = memberNodes && clientScope(place);
+      const scope = memberNodes ? clientScope(place) : place.route && clientScope({ route: place.route });
       const numbers = numbersFor(numbersBySize, place.options);
       const opened = StoreConnection.open((given) => store.client(given), address, `${place.run}-`, numbers, scope);
       const connection = await explainMissingPackage(store.name, opened);
@@ -129,19 +128,15 @@ function listOperations<C extends StoreClient>(
 
 function adaptOwnChecks<C extends StoreClient>(
   store: StoreDefinition<C>,
-): Pick<StoreSystem, 'hasReady' | 'own' | 'commands' | 'findUserData'> {
+): Pick<StoreSystem, 'hasReady' | 'own' | 'commands' | 'clientMayReach' | 'worksWithout'> {
   const { operations = {}, invariants } = store;
   const commands = describeSupport(store);
   return {
     hasReady: store.ready !== undefined || invariants !== undefined,
     ...(commands && {
       commands,
-      findUserData(opened, trustsFolder) {
-        const connection = opened as StoreConnection<C>;
-        const { folder: _, ...withoutFolder } = connection.address;
-        const address = trustsFolder ? connection.address : withoutFolder;
-        return connection.quote(() => describeUserData(store, connection.client, address));
-      },
+      clientMayReach: store.clientMayReach?.map(normalizeAddress),
+      worksWithout: store.worksWithout,
     }),
     ...(invariants && { own: { operations, invariants } }),
   };

@@ -21,6 +21,8 @@ export const definedStores: { readonly [name: string]: DefinedStore } = {
   zookeeper,
 };
 
+for (const { origin } of Object.values(definedStores)) if (origin.kind === 'launched') origin.isBuiltIn = true;
+
 /** The same stores, resolved so that harness launches their nodes. */
 export const stores: { readonly [name: string]: StoreSystem } = Object.fromEntries(
   Object.entries(definedStores).map(([name, { standalone }]) => [name, standalone]),

@@ -33,7 +33,11 @@ describe('the repository', () => {
       /process\.(?:stdout|stderr|exit)\b|\bconsole\.\w|'yargs\b/.test(read(path)),
     );
     // Each of these files is the entry point of a process of its own.
-    expect(offending).toEqual(['src/campaigns/seeds/isolated-program.ts', 'src/catalogue/store-client.ts']);
+    expect(offending).toEqual([
+      'src/campaigns/seeds/confined-program.ts',
+      'src/campaigns/seeds/isolated-program.ts',
+      'src/catalogue/store-client.ts',
+    ]);
   });
 
   it('has executable entry points', () => {

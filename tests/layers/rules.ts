@@ -165,6 +165,7 @@ export const layers: readonly Layer[] = [
     allowed: [
       ...engine,
       ...interfaces,
+      'src/environments/blocked-attempts.ts',
       'src/environments/read-exit.ts',
       'src/environments/quoted-exit.ts',
       'src/environments/redact-files.ts',

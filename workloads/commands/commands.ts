@@ -70,7 +70,7 @@ export const createCommandWorkload = (support: CommandSupport): Workload => ({
     {
       name: 'disposable',
       summary:
-        'Send the commands even if the store already has data that harness has not created. They destroy that data.',
+        'Do not confine the run. Its commands then destroy the data of every server that the store or its client reaches.',
       fallback: false,
     },
   ],

@@ -19,6 +19,7 @@ import { noChoices, readOptions } from '../../frontend/options/flag.ts';
 import type { OutputOptions } from '../../frontend/options/output-options.ts';
 import { formatCommand } from '../../frontend/options/work-flags.ts';
 import { ContainerNeeded } from '../../frontend/container-needed.ts';
+import { placeUnconfined } from '../../frontend/placement.ts';
 import { type Result, interruptedResult } from '../../frontend/result.ts';
 import { reportWaits } from '../../frontend/silence.ts';
 import { createTerminal } from '../../frontend/terminal.ts';
@@ -49,7 +50,7 @@ async function runCall<Options extends CallArguments>(
   const result = await run({ ...selection, ...options, reporter: withConsoleLog(options) }, output, {
     path,
     flags: typed,
-  });
+  }).catch(async (error: unknown) => Promise.reject(await placeUnconfined(error, options)));
   if (path === undefined) return result;
   const repeatCommand = formatCommand(`${command} ${quote(toLocalPath(path))}`, typed, { record: undefined });
   return { ...result, repeatCommand };

@@ -5,7 +5,7 @@
  * therefore counts only if it recurs with the same commands and faults, and with the full timeouts. harness first tries to
  * reproduce it in simulation, and then on isolated processes while no other seed runs.
  */
-import { UsageError } from '../../core/errors.ts';
+import { BlockedError, UsageError } from '../../core/errors.ts';
 import { type Duration, inSeconds, nanoseconds, seconds } from '../../core/time.ts';
 import type { Screening } from '../../generators/workload.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
@@ -56,7 +56,9 @@ const maxWait = seconds(3600);
 const maxHangChecks = 2;
 
 export const orUsageError = <Result>(running: Promise<Result>): Promise<Result | UsageError> =>
-  running.catch((error: unknown) => (error instanceof UsageError ? error : Promise.reject(error)));
+  running.catch((error: unknown) =>
+    error instanceof UsageError && !(error instanceof BlockedError) ? error : Promise.reject(error),
+  );
 
 const describeFailure = ({ reasons, headline }: SeedResult): string => reasons[0]?.split('\n', 1).join() ?? headline;
 

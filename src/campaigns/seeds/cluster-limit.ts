@@ -5,11 +5,10 @@
  */
 import { cpus } from 'node:os';
 import { chooseCores } from '../../environments/local/isolated/enclosure.ts';
+import { clusterBytes } from '../../environments/local/isolated/memory-watch.ts';
 import type { Slots } from './slots.ts';
 
 export const clustersPerCore = { min: 2, max: 8 } as const;
-/** The memory to allow for one cluster, with its client and its files. */
-const clusterBytes = 2 ** 30;
 /** The cluster limit rises if the cores are idle more than `upper` of the time, and falls if less than `lower`. */
 const idleFractions = { lower: 0.03, upper: 0.15 };
 const intervalMs = 500;

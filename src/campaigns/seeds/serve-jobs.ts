@@ -6,7 +6,14 @@ import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { stores } from '../../../systems/stores/index.ts';
 import { catalogue as own } from '../../catalogue/built-in.ts';
 import { loadSavedDefinitions } from '../../catalogue/configuration.ts';
-import { HarnessError, StartupError, UnsupportedError, UsageError, messageOf } from '../../core/errors.ts';
+import {
+  BlockedError,
+  HarnessError,
+  StartupError,
+  UnsupportedError,
+  UsageError,
+  messageOf,
+} from '../../core/errors.ts';
 import { MachineError, inTemporary, isExhausted, machineError } from '../../core/machine-error.ts';
 import type { StoredHooks } from '../../core/stored-hooks.ts';
 import { requestImagesFrom } from '../../environments/unpacked-images/image-provider.ts';
@@ -21,7 +28,11 @@ export interface WorkerTask {
 
 export type WorkerReply<Value> =
   | { readonly ok: true; readonly value: Value }
-  | { readonly ok: false; readonly error: string; readonly kind: 'refused' | 'usage' | 'machine' | 'internal' };
+  | {
+      readonly ok: false;
+      readonly error: string;
+      readonly kind: 'blocked' | 'refused' | 'usage' | 'machine' | 'internal';
+    };
 
 export type WorkerMessage<Value> = WorkerReply<Value> | { readonly progress: SeedProgress };
 
@@ -59,12 +70,14 @@ export async function answerJob<Value>(
 }
 
 function classify(error: unknown): (WorkerReply<unknown> & { readonly ok: false })['kind'] {
+  if (error instanceof BlockedError) return 'blocked';
   if (error instanceof StartupError || error instanceof UnsupportedError) return 'refused';
   return error instanceof UsageError ? 'usage' : error instanceof MachineError ? 'machine' : 'internal';
 }
 
 /** Recreates the error of a job. `name` identifies the job. */
 export function toError({ kind, error }: WorkerReply<unknown> & { readonly ok: false }, name: string): Error {
+  if (kind === 'blocked') return new BlockedError(error);
   if (kind === 'refused') return new UnsupportedError(error);
   if (kind === 'usage') return new UsageError(error);
   return kind === 'machine' ? new MachineError(error) : new HarnessError(`${name}: ${error}`);

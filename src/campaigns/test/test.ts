@@ -5,6 +5,7 @@ import { UsageError } from '../../core/errors.ts';
 import { includesAll } from '../../core/options/nemesis-list.ts';
 import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
+import { chooseConfinement } from '../../run/confinement.ts';
 import { type PlanRequest, expand, listOmittedVariants } from '../../run/plan/expand.ts';
 import { type Test, defaultsOf } from '../../run/plan/plan.ts';
 import { timeLimitFor } from '../../run/plan/scheduled-faults.ts';
@@ -58,6 +59,8 @@ export async function test(
   const request = { ...asked, timeLimit };
   const planned = expand(request, choice, catalogue);
   requireSafeSeeds(request.seed, seeds);
+  // If this throws, the command may start again in the control container, so nothing must have been printed.
+  chooseConfinement(planned, choice);
   observer.emit({ type: 'planned', test: planned, request });
 
   const chosen = await unlessAborted(openEnvironment(choice, [planned], { pull, observer }, signal), signal);

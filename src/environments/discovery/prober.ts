@@ -1,19 +1,15 @@
 /** Observes the running containers or pods of a store, and tries the store's client on their ports. */
 import { UsageError, clauseOf, isUsageError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { pollTimeout } from '../../core/store-commands.ts';
-import { inMilliseconds } from '../../core/time.ts';
 import { type Candidate, type Member, memberAddresses, noPort } from '../../protocol/members.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
 import { membersOf, projectOf } from '../../protocol/store-accessors.ts';
-import type { AddressMap, Endpoint, NodeConnection } from '../../protocol/store-node.ts';
+import type { AddressMap, ClientRoute, Endpoint, NodeConnection } from '../../protocol/store-node.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
 import type { DiscoveryRequest } from '../environment.ts';
 import { withTimeout } from '../os/timeouts.ts';
 import { ClientConnections } from '../real/client-connections.ts';
-import { OwnDataCheck } from '../real/own-data.ts';
 import { type PermanentError, PermanentErrors } from '../stores/permanent-errors.ts';
-import { ControlTimeout } from '../stores/control.ts';
 import type { NodeLocations } from '../stores/store-start.ts';
 import { type ObservedMember, mayBeJob } from './decide.ts';
 import { Markers, type Target, findPair, readRequest } from './markers.ts';
@@ -48,8 +44,9 @@ export interface RunningMembers {
   aliases(): AddressMap;
   /** Whether a job or a health check is pending. */
   isStarting(): Promise<boolean>;
-  /** Blocks traffic between the project's services and all other hosts. Resolves to false if that fails. */
-  isolate?(): Promise<boolean>;
+  /** Both are set if discovery is confined; see `NodePlatform`. */
+  readonly cutOff?: (() => Promise<void>) | undefined;
+  readonly routeClient?: ClientRoute | undefined;
 }
 
 interface Port extends Target {
@@ -83,15 +80,13 @@ export class Prober {
   readonly #markers: Markers;
   readonly #permanent: PermanentErrors;
   readonly #connections = new ClientConnections();
-  readonly #ownData: OwnDataCheck | undefined;
   #hasTriedMarkers = false;
   #processesAt = -Infinity;
   /** A mistake in the definition, which no retry can fix. */
   #usageError: unknown = null;
 
-  constructor(running: RunningMembers, { system, options, open, start, needsOwnData = false }: DiscoveryRequest) {
+  constructor(running: RunningMembers, { system, options, open, start }: DiscoveryRequest) {
     this.#running = running;
-    this.#ownData = needsOwnData && findPair(system) !== undefined ? this.#checkOwnData() : undefined;
     const isPending = async (): Promise<boolean> =>
       this.#watched.some((one) => mayBeJob(this.#describe(one))) || (await running.isStarting());
     this.#permanent = new PermanentErrors(system, { start, isPending });
@@ -119,29 +114,10 @@ export class Prober {
 
   async advanceMarkers(): Promise<void> {
     const targets = this.#targets;
-    await this.#ownData?.requireOwnData(targets.map(nameOfPort));
+    if (findPair(this.#system) !== undefined) await this.#running.cutOff?.();
     this.hasWritten = true;
     await this.#markers.advance(targets);
     this.#hasTriedMarkers = true;
-  }
-
-  /**
-   * Creates the check that the store holds no user data. Discovery could damage such data, because it calls the
-   * definition's `setup` and writes test keys.
-   */
-  #checkOwnData(): OwnDataCheck {
-    const ask = async (connection: NodeConnection) => (await this.#system.findUserData?.(connection, false)) ?? null;
-    return new OwnDataCheck({
-      findUserData: (name) => {
-        const ports = this.#watched.flatMap((one) => [...one.ports.values()]);
-        return (ports.find((one) => nameOfPort(one) === name) as Port).call(
-          ask,
-          undefined,
-          inMilliseconds(pollTimeout),
-        );
-      },
-      isolate: this.#running.isolate?.bind(this.#running),
-    });
   }
 
   /** Reads the state of all services, and starts the attempts that are due. It does not wait for their results. */
@@ -295,6 +271,7 @@ export class Prober {
       ...(log !== undefined && { log }),
       nodes: nodes.map((one) => (one.name === node ? { ...one, ...endpoint } : one)),
       addresses,
+      route: this.#running.routeClient,
       onConnect: (to) => this.#connections.add(to),
     });
     try {
@@ -302,7 +279,7 @@ export class Prober {
         timeoutMs,
         opened.then(use).then((result) => ({ result })),
       );
-      if (done === null) throw new ControlTimeout(`no answer within ${timeoutMs / 1000} s`);
+      if (done === null) throw new Error(`no answer within ${timeoutMs / 1000} s`);
       return done.result;
     } finally {
       opened.then((connection) => connection.close()).catch(() => null);
@@ -354,8 +331,5 @@ async function requireReady(system: StoreSystem, connection: NodeConnection): Pr
   const reply = await connection.request(readRequest(read, 'ready'));
   if (reply.type === 'error' && !('redirect' in reply)) throw new Error(reply['text'] as string);
 }
-
-/** Names a node in an error message as `service:port`, because discovery has not assigned names such as n1 yet. */
-const nameOfPort = ({ service, port }: Port): NodeId => `${service}:${port}` as NodeId;
 
 const nameOf = ({ service }: Watched): string => service.name;

@@ -20,7 +20,8 @@ test("creates a node's volume explicitly before mounting it, so that its labels 
   const network = { name: 'network', address: () => '10.0.0.2' };
   const context = { parts, deployment, network: () => network, run: 'r', labels } as unknown as RunContext;
   const [n1 = expect.fail()] = nodeNames(1);
-  await expect(createSidecar(context, new ContainerFactory(context), n1, 'addresses')).rejects.toThrow('enough');
+  const settings = await new ContainerFactory(context).prepareSidecar(n1);
+  await expect(createSidecar(context, n1, settings)).rejects.toThrow('enough');
   expect(orders).toEqual([
     { Name: 'harness-r-n1', Labels: labels },
     [{ Type: 'volume', Source: 'harness-r-n1', Target: '/data' }],

@@ -21,12 +21,12 @@ import type { ComposeContainers } from './compose/compose-containers.ts';
 
 /** @throws UsageError if the project does not start, or if its nodes are unclear. */
 export async function discover(request: DiscoveryRequest, parts: DockerParts, signal: AbortSignal): Promise<Discovery> {
-  const { system, options, open, logFolder, start } = request;
+  const { system, options, open, logFolder, start, blocked } = request;
   const services = membersOf(system);
   const nodes = services.flatMap(({ node }) => node ?? []);
   const timing = new StoreTiming(start === undefined ? {} : { start });
   const platform = new ContainerPlatform(
-    { system, options, nodes, timing, bug: null, seed: 0, directory: null },
+    { system, options, nodes, timing, bug: null, seed: 0, directory: null, blocked },
     parts,
     true,
   );
@@ -116,7 +116,8 @@ function reachContainers(platform: ContainerPlatform, system: StoreSystem): Runn
     },
     aliases: () => platform.aliases(),
     isStarting: () => containers.isStarting(),
-    isolate: () => platform.isolate(),
+    cutOff: platform.cutOff,
+    routeClient: platform.routeClient,
   };
 }
 

@@ -10,7 +10,7 @@ import pLimit, { type LimitFunction } from 'p-limit';
 import { HarnessError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Observation, environmentError } from '../../core/observed/observations.ts';
-import { memberAddresses, noPort } from '../../protocol/members.ts';
+import { memberAddresses } from '../../protocol/members.ts';
 import { projectOf } from '../../protocol/store-accessors.ts';
 import type { AddressMap } from '../../protocol/store-node.ts';
 import type { NodeLauncher } from '../real/real-node.ts';
@@ -25,13 +25,13 @@ import type { FaultHandler } from '../real/real-faults.ts';
 import { Janitor } from '../janitor/janitor.ts';
 import { withTimeout } from '../os/timeouts.ts';
 import { ContainerAssertions } from './container-assertions.ts';
+import { ContainerConfinement } from './container-confinement.ts';
 import { ContainerFactory } from './container-factory.ts';
 import { corruptVolumes } from './corrupt-volumes.ts';
 import { ComposeContainers } from './compose/compose-containers.ts';
 import { serviceAddress } from './compose/run-model.ts';
 import type { NodeContainers, RunContext } from './node-containers.ts';
 import { createSidecar } from './create-sidecar.ts';
-import { isolateNetwork } from './isolate-network.ts';
 import { volume } from './launch.ts';
 import { type Labels, runLabels, currentOwner, removeRun, temporaryFolder } from '../container-engine/leftovers.ts';
 import { type RunNetwork, createNetwork, isOwnAddress } from './network.ts';
@@ -57,6 +57,8 @@ export class ContainerPlatform implements NodePlatform {
   readonly cleanupSteps: NodePlatform['cleanupSteps'];
   readonly members: NodePlatform['members'];
   readonly project: ComposeContainers | undefined;
+  readonly cutOff: NodePlatform['cutOff'];
+  readonly routeClient: NodePlatform['routeClient'];
   readonly run: string = randomBytes(4).toString('hex');
   readonly janitor: Janitor;
   readonly #parts: DockerParts;
@@ -67,7 +69,7 @@ export class ContainerPlatform implements NodePlatform {
   readonly #containers: NodeContainers;
   readonly #addresses = new Map<NodeId, Address>();
   readonly #listeners: TunnelListener[] = [];
-  #network: RunNetwork = { name: '', gateway: '', address: () => '' };
+  #network: RunNetwork = { name: '', subnet: '', gateway: '', address: () => '' };
   #reach: Reach = 'addresses';
   /** For each node, resolves when its sidecar and container are ready. */
   #ready: ReadonlyMap<NodeId, Promise<void>> = new Map();
@@ -105,11 +107,21 @@ export class ContainerPlatform implements NodePlatform {
     this.#containers = project ?? new ContainerFactory(this.#context);
     this.members = this.#containers.members;
     this.links = new FirewalledLinks(this.#sidecars, this.#containers.linkPorts);
+    const confinement =
+      deployment.blocked &&
+      new ContainerConfinement(this.#context, deployment.blocked, {
+        listSidecars: () => new Map<string, Sidecar>([...this.#sidecars, ...(project?.serviceSidecars ?? [])]),
+        listClientPorts: () => deployment.nodes.map((node) => this.#containers.portsOf(node).clients),
+        listEndpoints: () => [...this.#addresses.values(), ...this.#listeners.map(({ address }) => address)],
+      });
+    this.cutOff = confinement?.cutOff;
+    this.routeClient = confinement?.routeClient;
     this.janitor.register(this.run, { kind: 'containers', run: this.run, location: parts.engine.location });
     this.janitor.register(this.folder, { kind: 'path', path: this.folder });
     this.cleanupSteps = [
       // Set the flag first, so that no more sidecars start while the nodes' data is saved.
       () => (this.#closing = true),
+      () => confinement?.collectBlocked(),
       () => this.#containers.stop?.(),
       async () =>
         deployment.directory === null ? null : await saveData(await this.#dataFolders(), deployment.directory),
@@ -127,15 +139,6 @@ export class ContainerPlatform implements NodePlatform {
 
   folderOf(): string | undefined {
     return this.project === undefined ? volume : undefined;
-  }
-
-  async isolate(): Promise<boolean> {
-    await this.project?.forbidNewRoutes();
-    const ports = this.#deployment.nodes.map((node) => this.#containers.portsOf(node).clients);
-    return await isolateNetwork(
-      this.#context,
-      ports.filter((port) => port !== noPort),
-    );
   }
 
   /** Available once the node is startable. */
@@ -267,7 +270,11 @@ export class ContainerPlatform implements NodePlatform {
     this.#reach = reach;
     await this.#context.assertions?.createVolume(docker, this.#labels);
     const { nodes } = this.#deployment;
-    const sidecars = new Map(nodes.map((node) => [node, createSidecar(this.#context, this.#containers, node, reach)]));
+    const create = async (node: NodeId): Promise<Sidecar> => {
+      const published = reach === 'published' ? this.#containers.portsOf(node).clients : undefined;
+      return await createSidecar(this.#context, node, await this.#containers.prepareSidecar(node), published);
+    };
+    const sidecars = new Map(nodes.map((node) => [node, create(node)]));
     this.#ready = new Map(nodes.map((node) => [node, this.#createContainers(node, sidecars, reach)]));
   }
 
@@ -364,7 +371,8 @@ export class ContainerPlatform implements NodePlatform {
   /** Closes all tunnel listeners and all connections to sidecars. */
   #disconnect(): void {
     for (const listener of this.#listeners) listener.close();
-    for (const sidecar of this.#sidecars.values()) sidecar.close();
+    for (const sidecar of [...this.#sidecars.values(), ...(this.project?.serviceSidecars.values() ?? [])])
+      sidecar.close();
   }
 
   async #remove(): Promise<void> {

@@ -6,6 +6,8 @@ import type Docker from 'dockerode';
 
 export interface RunNetwork {
   readonly name: string;
+  /** The range of its addresses, in CIDR notation. */
+  readonly subnet: string;
   readonly gateway: string;
   /** The fixed address of the node with this index. */
   address(index: number): string;
@@ -40,7 +42,7 @@ export async function createNetwork(docker: Docker, options: NetworkOptions): Pr
       );
     const { gateway = formatAddress(first + 1) } = subnet;
     await createBridge(docker, options, subnet.range, gateway);
-    return { name, gateway, address: (index) => formatAddress(first + 2 + index) };
+    return { name, subnet: subnet.range, gateway, address: (index) => formatAddress(first + 2 + index) };
   }
   let tries = 0;
   let last: unknown = new Error('all private subnets are in use');
@@ -48,8 +50,9 @@ export async function createNetwork(docker: Docker, options: NetworkOptions): Pr
     if (tries++ >= maxAttempts) break;
     const gateway = formatAddress(first + 1);
     try {
-      await createBridge(docker, options, `${formatAddress(first)}/24`, gateway);
-      return { name, gateway, address: (index) => formatAddress(first + firstNode + index) };
+      const range = `${formatAddress(first)}/24`;
+      await createBridge(docker, options, range, gateway);
+      return { name, subnet: range, gateway, address: (index) => formatAddress(first + firstNode + index) };
     } catch (error) {
       last = error;
       if (!/overlap/i.test(messageOf(error))) break;

@@ -7,6 +7,7 @@ import { execa } from 'execa';
 import { clauseOf } from '../../core/errors.ts';
 import { nodeId } from '../../core/ids.ts';
 import { type FaultSupport, type Capabilities, supported, unsupported, unusable } from '../capabilities.ts';
+import { findConfinementLimitation } from './confined-process.ts';
 import { whyNoIoLimits } from './io-group.ts';
 import { whyNoNamespaces, whyNoShaping } from './namespace-network.ts';
 import { noBuiltInClocks, whyNoClockFaults } from './node-clock.ts';
@@ -30,7 +31,10 @@ export async function localCapabilities(): Promise<Capabilities> {
       usable: true,
       summary: `Node ${process.version} on ${process.platform}/${process.arch}: nodes run as local processes.`,
       advice: null,
-      facts: [whyNoNamespaces() ?? 'The nodes of a store are partitioned with network namespaces.'],
+      facts: [
+        whyNoNamespaces() ?? 'The nodes of a store are partitioned with network namespaces.',
+        describeConfinement(),
+      ],
       faults: [
         supported('partition', 'each link runs through a proxy that can drop its messages'),
         ...faults,
@@ -47,6 +51,13 @@ export async function localCapabilities(): Promise<Capabilities> {
       'Set TMPDIR to a writable folder with a short path, such as /tmp.',
     );
   }
+}
+
+function describeConfinement(): string {
+  const limitation = findConfinementLimitation();
+  if (limitation === null) return 'The workloads commands and races are cut off from your other servers and files.';
+  const fix = limitation.fix === undefined ? '' : ` ${limitation.fix}.`;
+  return `The workloads commands and races cannot be cut off from your other servers and files, because ${limitation.cause}. Except on built-in stores, they need a container engine.${fix}`;
 }
 
 function packetSupport(): readonly FaultSupport[] {

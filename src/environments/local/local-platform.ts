@@ -12,6 +12,7 @@ import { identify } from '../real/process-table.ts';
 import type { NodePlatform } from '../real/real-cluster.ts';
 import { Janitor } from '../janitor/janitor.ts';
 import { makeTemporary } from '../os/temporary-folder.ts';
+import { followMonitor } from './monitor-log.ts';
 import { OwnerFile, folderPrefix } from './owners.ts';
 import { type ProcessOptions, ProcessLauncher } from './process-launcher.ts';
 
@@ -25,7 +26,9 @@ export abstract class LocalPlatform implements NodePlatform {
   abstract readonly links: NodePlatform['links'];
   protected readonly deployment: Deployment;
   readonly #owner: OwnerFile;
-  #isDeleted = false;
+  /** Returns why the run must end, or null. */
+  checkLimits: () => string | null = () => null;
+  #failure: string | null = null;
   #isClosing = false;
 
   /** `openFiles` is the number of file descriptors that this process needs for the cluster. */
@@ -36,12 +39,14 @@ export abstract class LocalPlatform implements NodePlatform {
   ) {
     requireOpenFiles(openFiles);
     this.deployment = deployment;
+    const readMonitor = deployment.blocked && followMonitor(deployment.blocked);
     this.folder = socketFolder(deployment.nodes);
     this.#owner = createOwnerFile(this.folder);
     this.janitor = janitor();
     for (const path of [this.folder, this.#owner.path]) this.janitor.register(path, { kind: 'path', path });
     this.cleanupSteps = [
       () => (this.#isClosing = true),
+      () => readMonitor?.(),
       () => this.closeLinks(),
       () => this.janitor.close(),
       () => rmSync(this.folder, { recursive: true, force: true }),
@@ -59,8 +64,9 @@ export abstract class LocalPlatform implements NodePlatform {
    * appear to be at fault.
    */
   observations(): readonly Observation[] {
-    if (!this.#isClosing && !existsSync(this.folder)) this.#isDeleted = true;
-    return this.#isDeleted ? [environmentError(deletedFolder(this.folder).message)] : [];
+    if (!this.#isClosing)
+      this.#failure ??= existsSync(this.folder) ? this.checkLimits() : deletedFolder(this.folder).message;
+    return this.#failure === null ? [] : [environmentError(this.#failure)];
   }
 
   /** Registers a process to be killed when the harness dies. */

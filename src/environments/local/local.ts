@@ -5,6 +5,7 @@ import type { FaultKind, FaultVariant } from '../faults.ts';
 import { compiledPath } from '../os/compiled-path.ts';
 import { RealCluster, startCluster } from '../real/real-cluster.ts';
 import { basicFaultKinds } from '../real/real-faults.ts';
+import { findConfinementLimitation, startConfined } from './confined-process.ts';
 import { whyNoIoLimits } from './io-group.ts';
 import type { LocalPlatform } from './local-platform.ts';
 import { whyNoNamespaces, whyNoShaping } from './namespace-network.ts';
@@ -73,6 +74,7 @@ export function local(nodeProgram: URL): Environment {
   return {
     name: 'local',
     ...localFaultSupport,
+    confinedProcess: { findLimitation: findConfinementLimitation, start: startConfined },
     storeLimitations() {
       const reasons = new Map<FaultKind | FaultVariant, string | null>([
         ['partition', whyNoNamespaces()],

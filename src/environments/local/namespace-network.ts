@@ -69,6 +69,9 @@ export function whyNoShaping(type: 'delay' | 'rate'): string | null {
 /** The offset of the first node's address in the subnet. */
 const firstNode = 10;
 
+/** The name server of a confined run; see `NAME_SERVER` in `supervisor/native/isolation/isolation.h`. */
+const nameServer = '192.0.2.53';
+
 export class NamespaceNetwork {
   readonly nodes: ReadonlyMap<NodeId, Namespace>;
   readonly #bridge: Namespace;
@@ -109,7 +112,14 @@ export class NamespaceNetwork {
       ...ports.map((port) => `link set ${port} master bridge up`),
     ]);
     await Promise.all(
-      nodes.map((node) => node.ip([`addr add ${node.address}/24 dev eth0`, 'link set eth0 up', 'link set lo up'])),
+      nodes.map((node) =>
+        node.ip([
+          `addr add ${node.address}/24 dev eth0`,
+          'link set eth0 up',
+          'link set lo up',
+          `route add ${nameServer} via ${this.#gateway}`,
+        ]),
+      ),
     );
   }
 

@@ -123,6 +123,8 @@ export function reapDeadOwners(owners: string = ownersFolder(), scope: PidScope 
     if (ownership === null || compareScopes(ownership.scope, scope) !== 'same' || !isDead(ownership.harness)) continue;
     for (const left of ownership.processes) if (killProcess(left)) processes++;
     if (basename(ownership.folder).startsWith(folderPrefix) && dirname(ownership.folder) === dirname(owners)) {
+      // The process of a confined run keeps its own owner files in this folder.
+      processes += reapDeadOwners(join(ownership.folder, 'tmp', basename(owners)), scope).processes;
       rmSync(ownership.folder, { recursive: true, force: true });
       removeIoGroups(`${basename(ownership.folder)}-`);
       folders.push(ownership.folder);

@@ -25,6 +25,7 @@ import { PacketFaults } from '../real/packet-faults.ts';
 import type { CommonParts, NodePlatform } from '../real/real-cluster.ts';
 import type { FaultHandler } from '../real/real-faults.ts';
 import { Roster } from '../stores/store-membership.ts';
+import { findRelay } from './client-relays.ts';
 import { DiskFaults } from './disk-faults.ts';
 import { IoGroup, whyNoIoLimits } from './io-group.ts';
 import { LocalAssertions } from './local-assertions.ts';
@@ -32,7 +33,6 @@ import { LocalPlatform } from './local-platform.ts';
 import { NamespaceNetwork } from './namespace-network.ts';
 import { NodeClock } from './node-clock.ts';
 import { NodeDisk } from './node-disk.ts';
-import { isSelfContained } from './outside-links.ts';
 import type { ProcessLauncher } from './process-launcher.ts';
 
 const loopback = '127.0.0.1';
@@ -47,6 +47,7 @@ interface StoreOptions {
 
 export class StorePlatform extends LocalPlatform {
   readonly links: NodePlatform['links'];
+  readonly routeClient: NodePlatform['routeClient'];
   readonly #system: StoreSystem;
   /** The nodes' network namespaces. Null if the run injects no network, disk or clock faults. */
   readonly #network: NamespaceNetwork | null;
@@ -83,6 +84,13 @@ export class StorePlatform extends LocalPlatform {
   constructor(deployment: Deployment, system: StoreSystem, { janitor, earlierPorts }: StoreOptions = {}) {
     super(deployment, countOpenFiles(deployment), janitor);
     this.#system = system;
+    // The namespaces block all other connections.
+    this.routeClient =
+      deployment.blocked &&
+      ((address) => {
+        const relay = findRelay(system.clientMayReach ?? [], address);
+        return relay === undefined ? 'direct' : { relay };
+      });
     this.#earlierPorts = earlierPorts;
     const clock = realClock(this.epoch);
     this.#assertionLog = new AssertionLog(
@@ -112,11 +120,6 @@ export class StorePlatform extends LocalPlatform {
 
   folderOf(node: NodeId): string | undefined {
     return this.#roots.get(node);
-  }
-
-  hasOwnFolder(node: NodeId): boolean {
-    const folder = this.#folders.get(node);
-    return folder !== undefined && isSelfContained(folder.content);
   }
 
   createLauncher(self: NodeId, folder: string): ProcessLauncher {

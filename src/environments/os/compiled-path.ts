@@ -13,5 +13,6 @@ export function compiledPath(program: URL): string {
 }
 
 /** Returns the path of a program that is bundled with the CLI, as listed in `scripts/build/outputs.js`. */
-export const bundledPath = (name: 'isolated-program' | 'janitor-program' | 'store-client'): string =>
-  join(compiledPath(new URL('./compiled-path.js', import.meta.url)), `../../../../program/${name}.js`);
+export const bundledPath = (
+  name: 'confined-program' | 'isolated-program' | 'janitor-program' | 'store-client',
+): string => join(compiledPath(new URL('./compiled-path.js', import.meta.url)), `../../../../program/${name}.js`);

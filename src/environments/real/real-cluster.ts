@@ -6,7 +6,7 @@ import { HarnessError, UsageError, messageOf, clauseOf } from '../../core/errors
 import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds, inSeconds } from '../../core/time.ts';
 import { type Observation, environmentError, ofKind } from '../../core/observed/observations.ts';
-import type { AddressMap } from '../../protocol/store-node.ts';
+import type { AddressMap, ClientRoute } from '../../protocol/store-node.ts';
 import type { StoreSystem, System } from '../../protocol/system.ts';
 import type { Address } from '../os/address.ts';
 import { realClock } from '../os/clock.ts';
@@ -19,7 +19,6 @@ import { ClientConnections } from './client-connections.ts';
 import { Control } from '../stores/control.ts';
 import { explainExit } from './exit.ts';
 import { readCrash } from './node-log.ts';
-import { OwnDataCheck } from './own-data.ts';
 import { bypassProxy } from './proxy-bypass.ts';
 import { type FaultHandler, type RealParts, RealFaults } from './real-faults.ts';
 import { type NodeLauncher, RealNode, type RealNodeOptions, defaultTimeoutsMs } from './real-node.ts';
@@ -80,13 +79,10 @@ export interface NodePlatform {
   corrupt?(node: NodeId, corruption: Corruption): Promise<string>;
   /** Returns the data folder that harness has created for a store's node, as the node sees it. */
   folderOf?(node: NodeId): string | undefined;
-  /**
-   * Whether the path of the node's data folder is unique, so that a server that reports this path must be this node. It
-   * is not unique in containers: they all use the same path, and a server outside the run may use it too.
-   */
-  hasOwnFolder?(node: NodeId): boolean;
-  /** Cuts all nodes off from everything outside the run, for the rest of the run. Resolves to false if it cannot. */
-  isolate?(): Promise<boolean>;
+  /** Set in a confined run whose nodes start unconfined. Cuts them off from everything outside the run, for good. */
+  readonly cutOff?: (() => Promise<void>) | undefined;
+  /** Set in a confined run. */
+  readonly routeClient?: ClientRoute | undefined;
   /** Called before any node is started. */
   prepare(signal: AbortSignal): Promise<void>;
   /** Resolves when the node can be started. If absent, all nodes can be started once `prepare` has resolved. */
@@ -121,7 +117,6 @@ export class RealCluster implements Cluster {
   /** The system under test, if it is a store. Null for protocol systems. */
   readonly #store: StoreSystem | null;
   readonly #control: Control;
-  readonly #needsOwnData: boolean;
   readonly #permanent: PermanentErrors | null;
   readonly #admin: AdminCalls;
   readonly #restartHook: RestartHook;
@@ -155,7 +150,6 @@ export class RealCluster implements Cluster {
     this.#platform = platform;
     this.#store = deployment.system.kind === 'store' ? deployment.system : null;
     this.nodes = deployment.nodes;
-    this.#needsOwnData = deployment.needsOwnData === true;
     const { system } = deployment;
     const addressOf = (node: NodeId): Address => platform.addressOf(node);
     const isPending = async (): Promise<boolean> => (await platform.project?.isStarting()) === true;
@@ -172,6 +166,7 @@ export class RealCluster implements Cluster {
               log: join(deployment.directory ?? platform.folder, 'client.log'),
               ...this.#locations,
               folderOf: (node) => platform.folderOf?.(node),
+              route: platform.routeClient,
               onConnect: (endpoint) => this.#connections.add(endpoint),
             }),
             (error) => (this.#usageError ??= error),
@@ -228,31 +223,24 @@ export class RealCluster implements Cluster {
       const isRestart = this.#platform.isRestart === true;
       const first = isRestart ? [] : (system.startFirst ?? []);
       if (isRestart) this.#restartHook.enable(system);
-      const guard = this.#needsOwnData ? this.#checkOwnData() : undefined;
-      const start = { system, nodes, first, isRestart, world, control: this.#control, startNode, hasFailed, guard };
+      const beforeSetUp = this.#platform.cutOff;
+      const start = {
+        system,
+        nodes,
+        first,
+        isRestart,
+        world,
+        control: this.#control,
+        startNode,
+        hasFailed,
+        beforeSetUp,
+      };
       await startStore(start, signal).catch((error: unknown) => {
         throw error instanceof UsageError ? (this.#platform.project?.explainFailedStart(error) ?? error) : error;
       });
       this.#restartHook.enable(system);
     }
     this.#platform.afterStart?.();
-  }
-
-  #checkOwnData(): OwnDataCheck {
-    const trustsFolder = (node: NodeId): boolean => this.#platform.hasOwnFolder?.(node) === true;
-    return new OwnDataCheck({
-      findUserData: async (node) => {
-        const data = await this.#control
-          .findUserData(node, trustsFolder(node))
-          // Prefer the original UsageError for a mistake in the definition. The control connection passes on only its
-          // text.
-          .catch((error: Error) => Promise.reject(this.#usageError ?? error));
-        // Check the client's connections again, because a client that connects lazily has only now opened one.
-        this.#requireClientInside();
-        return data;
-      },
-      isolate: this.#platform.isolate?.bind(this.#platform),
-    });
   }
 
   #requireClientInside(): void {

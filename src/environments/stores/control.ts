@@ -3,7 +3,6 @@ import { clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Inspection, withoutLeaders } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
-import { pollTimeout } from '../../core/store-commands.ts';
 import { type Cancel, type Instant, inMilliseconds, milliseconds } from '../../core/time.ts';
 import type { Attempt } from '../../protocol/client.ts';
 import type { NodeAddresses } from '../../protocol/store-node.ts';
@@ -23,8 +22,6 @@ interface ControlOptions {
   readonly purpose?: string;
   readonly inspected?: Inspected;
 }
-
-export class ControlTimeout extends Error {}
 
 export const isControlClient = (client: ClientId): boolean => client.startsWith('harness');
 
@@ -102,19 +99,6 @@ export class Control {
   /** Runs the setup function of a store, which prepares the store for its clients. */
   async setUp(node: NodeId, withinMs: number): Promise<void> {
     await this.#request(node, { type: 'harness/set-up' }, withinMs);
-  }
-
-  /**
-   * Describes the user data on a store's node, such as `2 keys`, or returns null if it has none. With `trustsFolder`,
-   * data does not count if the store says that it is stored in the folder that harness created for the node.
-   */
-  async findUserData(node: NodeId, trustsFolder: boolean): Promise<string | null> {
-    const { data } = await this.#request(
-      node,
-      { type: 'harness/user-data', trustsFolder },
-      inMilliseconds(pollTimeout),
-    );
-    return data as string | null;
   }
 
   /** Runs the function that removes the run's data from a store. */
@@ -200,7 +184,7 @@ export class Control {
     try {
       return await new Promise<ResponseBody>((resolve, reject) => {
         this.#pending.set(attempt, { resolve, reject });
-        const giveUp = (): void => reject(new ControlTimeout(`${node} did not respond within ${within} ms`));
+        const giveUp = (): void => reject(new Error(`${node} did not respond within ${within} ms`));
         cancelTimer = this.#world.after(milliseconds(within), giveUp, true);
         this.#connection.request(attempt, node, this.#world.timing === undefined ? body : { ...body, within });
       });

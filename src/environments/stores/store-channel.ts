@@ -174,11 +174,6 @@ class StoreChannel implements Channel {
     if (body.type === 'harness/ready' && (await this.#system.isReady?.(connection)) === false)
       return errorBody(codes.temporarilyUnavailable, 'the ready function returned false');
     if (body.type === 'harness/ready' && this.#system.inspectsAfterSetUp === true) return { type: 'harness/ready_ok' };
-    if (body.type === 'harness/user-data' && this.#system.findUserData !== undefined)
-      return {
-        type: 'harness/user-data_ok',
-        data: await this.#system.findUserData(connection, body['trustsFolder'] === true),
-      };
     if (body.type === 'harness/set-up') {
       await this.#system.setUp?.(connection);
       return { type: 'harness/set-up_ok' };

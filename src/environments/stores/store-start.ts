@@ -69,16 +69,6 @@ export class StoreStartError extends UsageError {
   }
 }
 
-/**
- * Checks that run before and after the definition's `setup`, on the nodes that serve clients. A rejection aborts the
- * start.
- */
-export interface SetupGuard {
-  /** Receives only the nodes that can become ready before `setup` has run. */
-  beforeSetUp(nodes: readonly NodeId[]): Promise<void>;
-  afterSetUp(nodes: readonly NodeId[]): Promise<void>;
-}
-
 export interface StoreStart {
   readonly system: StoreSystem;
   readonly nodes: readonly NodeId[];
@@ -95,12 +85,13 @@ export interface StoreStart {
    * failure.
    */
   readonly hasFailed?: () => boolean;
-  readonly guard?: SetupGuard | undefined;
+  /** Called before the store's setup, once the nodes that need no setup are ready. A rejection aborts the start. */
+  readonly beforeSetUp?: (() => Promise<void>) | undefined;
 }
 
 /** Starts the nodes, runs the setup once they are ready, and then waits until each of them reports its status. */
 export async function startStore(start: StoreStart, signal: AbortSignal): Promise<void> {
-  const { system, nodes, first, control, world, guard } = start;
+  const { system, nodes, first, control, world } = start;
   const startedAt = world.now();
   const startNode = async (node: NodeId): Promise<void> => {
     using _ = waitingFor(() => describeWait(system, node, 'to become ready', control.unready.get(node)));
@@ -112,15 +103,13 @@ export async function startStore(start: StoreStart, signal: AbortSignal): Promis
   }
   const starts = new Map(nodes.filter((node) => !first.includes(node)).map((node) => [node, startNode(node)]));
   const early = nodes.filter((node) => system.needsSetUp?.(node) !== true);
-  const serves = (node: NodeId): boolean => system.servesClients?.(node) ?? true;
   const prepared = Promise.all(early.flatMap((node) => starts.get(node) ?? [])).then(async () => {
-    if (guard !== undefined && start.hasFailed?.() !== true) await guard.beforeSetUp(early.filter(serves));
+    await start.beforeSetUp?.();
     await setUp(start, early[0]);
   });
   await Promise.all([prepared, ...starts.values()]);
   world.timing?.record('start', world.now() - startedAt);
   if (system.inspectsAfterSetUp === true) for (const node of nodes) await awaitStatus(start, node, signal);
-  if (guard !== undefined && start.hasFailed?.() !== true) await guard.afterSetUp(nodes.filter(serves));
 }
 
 const maxReasonLength = 400;

@@ -1,15 +1,16 @@
 /** Finds out whether this machine can run programs and servers on virtual time. */
 import { tmpdir } from 'node:os';
 import { instant } from '../../core/time.ts';
+import type { MachineLimitation } from '../environment.ts';
 import { requireSupervisor, supervise } from './supervised-process.ts';
-import { type Limitation, SupervisorUnavailable } from './supervisor-build.ts';
+import { SupervisorUnavailable } from './supervisor-build.ts';
 import { eventKinds } from './supervisor-channel.ts';
 
 /** A store's servers need user namespaces. A node program does not. */
 export type SupervisedKind = 'program' | 'store';
 
 /** Returns why the supervisor cannot run this kind of node here, or null if it can. */
-export function findLimitation(kind: SupervisedKind): Limitation | null {
+export function findLimitation(kind: SupervisedKind): MachineLimitation | null {
   try {
     requireSupervisor();
   } catch (error) {
@@ -20,7 +21,7 @@ export function findLimitation(kind: SupervisedKind): Limitation | null {
 }
 
 /** Starts a shell as a server. */
-function tryServer(): Limitation | null {
+function tryServer(): MachineLimitation | null {
   const launch = { path: '/bin/sh', args: ['-c', 'exit'], directory: tmpdir() };
   const network = { kind: eventKinds.network, number: 0, data: '10.0.0.1 n1' };
   const supervisor = supervise(launch, { random: 0, pid: 0 }, [network]);

@@ -3,6 +3,7 @@ import { constants } from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
 import { getSystemErrorName } from 'node:util';
 import { type Instant, type Now, instant, milliseconds, plus } from '../../core/time.ts';
+import type { BlockedAttempt } from '../blocked-attempts.ts';
 import { dumpStacks, readIntervalMs } from '../os/stack-dump.ts';
 import {
   type ProgramDebugger,
@@ -97,6 +98,7 @@ export class Supervisor {
   readonly #onRefusal: ProgramLaunch['onRefusal'];
   readonly #onAssertions: ProgramLaunch['onAssertions'];
   readonly #debug: Answerer | undefined;
+  readonly #onBlocked: ProgramLaunch['onBlocked'];
   readonly #stall: Answerer | undefined;
   #channel: Channel | null;
   /** The events that start the program. Null once the first step has sent them. */
@@ -111,6 +113,7 @@ export class Supervisor {
     // microsecond resolution.
     const clockReadTime = launch.hasFreeClock === true ? 0 : 1000;
     this.#onRefusal = launch.onRefusal;
+    this.#onBlocked = launch.onBlocked;
     this.#onAssertions = launch.onAssertions;
     const { shouldStall } = launch;
     this.#stall = shouldStall && ((question) => ({ result: 0, halts: shouldStall(question) }));
@@ -120,6 +123,7 @@ export class Supervisor {
       event(eventKinds.directory, launch.directory),
       ...settings,
       ...(shouldStall === undefined ? [] : [event(eventKinds.stalls, '')]),
+      ...(launch.onBlocked ? [event(eventKinds.blocked, '')] : []),
       ...(launch.onAssertions ? [event(eventKinds.assertions, '')] : []),
       event(
         eventKinds.start,
@@ -152,8 +156,10 @@ export class Supervisor {
     if (response === null) this.#end = { kind: 'unsupported', reason: 'its supervisor ended unexpectedly' };
     let events = response?.events ?? [];
     if (events.some(hasCallback)) {
-      for (const { kind, bytes } of events.filter(hasCallback))
+      for (const { kind, number, bytes } of events.filter(hasCallback))
         if (kind === eventKinds.refused) this.#onRefusal?.(bytes.toString());
+        else if (kind === eventKinds.blocked)
+          this.#onBlocked?.({ kind: blockedKinds[number] as BlockedAttempt['kind'], target: bytes.toString() });
         else this.#onAssertions?.(Buffer.from(bytes));
       events = events.filter((one) => !hasCallback(one));
     }
@@ -278,7 +284,11 @@ const answerFor =
   };
 
 /** Whether the event goes to a function of the `ProgramLaunch`, and not to the caller of `step`. */
-const hasCallback = ({ kind }: ResponseEvent): boolean => kind === eventKinds.refused || kind === eventKinds.assertions;
+const hasCallback = ({ kind }: ResponseEvent): boolean =>
+  kind === eventKinds.refused || kind === eventKinds.assertions || kind === eventKinds.blocked;
+
+/** Numbered as `BlockedKind` in `native/base/base.h`. */
+const blockedKinds = ['connection', 'lookup', 'write'] as const;
 
 function decodeDiagnosis(events: readonly ResponseEvent[]): ProcessDiagnosis {
   const list = (index: number): readonly string[] =>

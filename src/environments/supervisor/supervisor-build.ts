@@ -16,6 +16,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import which from 'which';
 import { UnsupportedError, ignoreErrors } from '../../core/errors.ts';
+import type { MachineLimitation } from '../environment.ts';
 import { cacheFolders, isOwnFolder } from '../os/cache-folders.ts';
 import { canAccess } from '../os/file-access.ts';
 
@@ -31,15 +32,8 @@ const sourceFolder = fileURLToPath(new URL('./native', import.meta.url)).replace
 /** Warnings are errors only in tests, because a future compiler may add new ones. */
 const baseFlags = ['-std=gnu11', '-O2', '-D_GNU_SOURCE', '-Wall', '-Wextra'];
 
-export interface Limitation {
-  /** Why the supervisor does not work on this machine. It follows the word "because". */
-  readonly cause: string;
-  /** A sentence without its period. */
-  readonly fix?: string | undefined;
-}
-
 export class SupervisorUnavailable extends UnsupportedError {
-  readonly limitation: Limitation;
+  readonly limitation: MachineLimitation;
 
   constructor(cause: string, fix?: string) {
     super(

@@ -38,6 +38,7 @@ export const eventKinds = {
   debug: 31,
   stalls: 32,
   assertions: 33,
+  blocked: 34,
 } as const;
 
 /** The kinds of mounts in an image, numbered as `MountKind` in `native/isolation/isolation.h`. */

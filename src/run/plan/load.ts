@@ -150,8 +150,8 @@ export const loadOf = ({ workload }: Pick<Test, 'workload'>): Load =>
   workload.hasRaces === true ? races : workload.hasRounds === true ? rounds : continuous;
 
 /**
- * Whether harness must check that the store has no data of other users before it starts. The workload may destroy any
- * data, and the user has not allowed that with `--set disposable`.
+ * Whether the run must be cut off from the user's other servers and files. The workload may destroy any data that it
+ * reaches, and the user has not allowed that with `--set disposable`.
  */
-export const needsOwnData = (test: Test): boolean =>
+export const needsConfinement = (test: Test): boolean =>
   loadOf(test).destroysData && test.plan.workloadOptions['disposable'] !== true;

@@ -98,11 +98,15 @@ export interface CommandFields<C, Address> {
   /** Restores the initial data of a service with `operations`, for `--workload races`. A store has `commands.reset` instead. */
   reset?(client: C, address: Address): Promise<unknown>;
   /**
-   * Looks for existing data that the commands could destroy, in every database that they can reach. Returns a summary
-   * that quotes no data, such as `2 keys`. Returns nothing if the store is empty, or if it keeps its data in
-   * `address.folder`, which harness has created. Default: counts the non-empty objects in the dump.
+   * The addresses outside the run to which the client may connect in the workloads `commands` and `races`, each as
+   * `host:port` or the path of a Unix socket. harness blocks all others.
    */
-  findUserData?(client: C, address: Address): Promise<string | undefined>;
+  readonly clientMayReach?: readonly string[];
+  /**
+   * The addresses, host names and paths outside the run that the store tries to reach but does not need, as for telemetry.
+   * They stay blocked, but a failed run keeps its verdict. `*` matches any text.
+   */
+  readonly worksWithout?: readonly string[];
   /** Runs the store's own integrity check on this node. Returns the problem that it found, or nothing. */
   verify?(client: C, address: Address): Promise<string | undefined | void>;
   /**

@@ -43,11 +43,6 @@ export interface SqlDialect {
   listColumns(reader: Reader): ReturnType<Query>;
   /** Returns the schema and the rows. A table is named as a statement would write it. */
   dump(reader: Reader): Promise<Dump>;
-  /**
-   * Looks for existing user data in all databases. `found` has phrases such as `2 tables`, and `path` is the engine's
-   * data file or folder, if it reveals that. Default: counts the objects in the dump.
-   */
-  surveyData?(reader: Reader): Promise<{ readonly found: readonly string[]; readonly path: Json | undefined }>;
   /** The statements that `verify` needs to have run once. Their errors are ignored. */
   readonly preparation?: readonly string[];
   verify?(reader: Reader): Promise<string | undefined>;

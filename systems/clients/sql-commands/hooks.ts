@@ -1,10 +1,8 @@
 /** The hooks of the workloads `commands` and `races` for any SQL engine. */
 import { markBuiltIn } from '../../../src/core/store-commands.ts';
-import { joinNames } from '../../../src/core/format.ts';
 import type { Json } from '../../../src/core/json.ts';
 import type { CommandFields, CommandHooks } from '../../../src/store-api/commands/command-fields.ts';
 import { sampleKinds } from '../../../src/store-api/commands/generator-calls.ts';
-import { isInNodeFolder } from '../../../src/store-api/commands/user-data.ts';
 import type { StoreAddress } from '../../../src/store-api/definition.ts';
 import { Refused, isRedirect, isRefused } from '../../../src/store-api/failures.ts';
 import { type SqlCommand, format, kindOf, listParts, runSql } from './command.ts';
@@ -52,12 +50,7 @@ const fewRows = 20;
 /** Returns the number of rows in a table's dump, or Infinity for a large table, of which the dump has only a checksum. */
 const countRows = (rows: Json = []): number => (Array.isArray(rows) ? rows.length : Infinity);
 
-async function findUserData(dialect: SqlDialect, reader: Reader, address: StoreAddress): Promise<string | undefined> {
-  const { found = [], path } = (await dialect.surveyData?.(reader)) ?? {};
-  return found.length === 0 || isInNodeFolder(address, path) ? undefined : joinNames(found);
-}
-
-/** Returns the fields `commands`, `dump`, `verify`, `findUserData` and `mayDiffer` of a store's definition. */
+/** Returns the fields `commands`, `dump`, `verify` and `mayDiffer` of a store's definition. */
 export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
   const { dialect, ordinaryErrors } = engine;
   const races = engine.querySession && dialect.races;
@@ -128,7 +121,6 @@ export function sqlCommands<C>(engine: SqlEngine<C>): SqlFields<C> {
     commands,
     dump: (client) => dialect.dump(readerOf(client)),
     ...(dialect.verify && { verify }),
-    ...(dialect.surveyData && { findUserData: (client, address) => findUserData(dialect, readerOf(client), address) }),
     mayDiffer: dialect.mayDiffer ?? {},
   };
 }

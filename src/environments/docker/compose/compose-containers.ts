@@ -5,7 +5,7 @@
 import { once, setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
-import { HarnessError, ignoreErrors } from '../../../core/errors.ts';
+import { ignoreErrors } from '../../../core/errors.ts';
 import { type NodeId, serviceLabel } from '../../../core/ids.ts';
 import { inMilliseconds } from '../../../core/time.ts';
 import { waitingFor } from '../../../core/waits.ts';
@@ -27,7 +27,9 @@ import { Restarts, policyCircumstances } from '../../stores/compose-restarts.ts'
 import { CrashLoopError, CrashLoops, type StartExit } from '../../stores/crash-loops.ts';
 import { Roster, type StoreRoster } from '../../stores/store-membership.ts';
 import { StoreStartError, addStuckServices, startTimeoutOf } from '../../stores/store-start.ts';
+import { requireNoSockets } from '../container-confinement.ts';
 import type { ContainerOptions } from '../container-launcher.ts';
+import { createSidecar } from '../create-sidecar.ts';
 import type { LauncherOptions, NodeContainers, RunContext, SidecarSettings } from '../node-containers.ts';
 import { type DataFolder, listVolumes } from '../save-data.ts';
 import type { Sidecar } from '../sidecar/sidecar.ts';
@@ -44,13 +46,15 @@ import { ServiceContainer, now } from './service-container.ts';
 /** The host names, published ports and subnets of this process's runs, each with the end of the run that has it. */
 const reserved = new Map<string, AbortSignal>();
 
-const whyKeptDown =
-  'harness has cut the project off from other hosts, because the store starts with data, and a new start would let the service reach them again. If the data may be destroyed, add --set disposable=true';
-
 export class ComposeContainers implements NodeContainers {
   readonly linkPorts = null;
   readonly members: StoreRoster;
   readonly loops: CrashLoops;
+  /**
+   * In a confined run, the services that are not nodes have sidecars too. The rules that cut a service off are in its
+   * network namespace, and a restart would otherwise give it a new one.
+   */
+  readonly serviceSidecars: Map<string, Sidecar> = new Map();
   readonly #context: RunContext;
   readonly #system: StoreSystem;
   readonly #project: ComposeProject;
@@ -68,10 +72,6 @@ export class ComposeContainers implements NodeContainers {
   readonly #outdated = new Set<NodeId>();
   /** Whether all nodes have become ready. */
   #isReady = false;
-  /** Whether `forbidNewRoutes` has been called. */
-  #forbidsNewRoutes = false;
-  /** The services whose start `forbidNewRoutes` has prevented. */
-  readonly #keptDown = new Set<ComposeService>();
   /** The exits that a restart policy has covered. */
   readonly #exits: ObservationOf<'exit'>[] = [];
   readonly #started = new Set<NodeId>();
@@ -114,23 +114,8 @@ export class ComposeContainers implements NodeContainers {
         isBuiltIn: false,
         memory: null,
         isSidecarRunning: async () => true,
-        prepare: async () => {
-          if (!this.#forbidsNewRoutes || service.hasNoAddress === true) return '';
-          this.#keptDown.add(service);
-          throw new HarnessError(whyKeptDown);
-        },
+        prepare: async () => '',
       });
-  }
-
-  /**
-   * Prepares for cutting the project off from other hosts. It blocks further starts of the services that are not nodes,
-   * and waits for the starts in progress. Each such start creates a new network namespace with a default route, which
-   * the service could use before a rule blocks it. Nodes may still restart, because their sidecars keep their
-   * namespaces.
-   */
-  async forbidNewRoutes(): Promise<void> {
-    this.#forbidsNewRoutes = true;
-    await Promise.all(this.#others.map((service) => this.container(service).awaitPendingStart()));
   }
 
   portsOf(node: NodeId): NodePorts {
@@ -139,6 +124,7 @@ export class ComposeContainers implements NodeContainers {
 
   async prepare(signal: AbortSignal): ReturnType<NodeContainers['prepare']> {
     const { parts, deployment } = this.#context;
+    if (deployment.blocked !== undefined) this.#project.services.forEach(requireNoSockets);
     await this.#reserveNames(signal);
     this.#images = await projectImages(parts.engine, this.#project, { ...parts, signal });
     this.#oldImage = findOldImage(deployment, this.#system, this.#project, this.#images);
@@ -180,8 +166,16 @@ export class ComposeContainers implements NodeContainers {
   async #createAll(pending: ReadonlyMap<NodeId, Promise<Sidecar>>): Promise<RunResources> {
     using _ = waitingFor('the containers to be created');
     const mounts = await createMounts(this.#context, this.#project);
-    const sidecars = new Map<NodeId, string>();
-    for (const [node, sidecar] of pending) sidecars.set(node, (await sidecar).id);
+    if (this.#context.deployment.blocked !== undefined)
+      for (const service of this.#others.filter(({ hasNoAddress }) => hasNoAddress !== true)) {
+        const settings = sidecarSettings(this.#context, this.#project, service);
+        const sidecar = await createSidecar(this.#context, `service-${service.name}`, settings);
+        this.serviceSidecars.set(service.name, sidecar);
+        this.#sidecars.set(service.name, () => sidecar);
+        await sidecar.start();
+      }
+    const sidecars = new Map([...this.serviceSidecars].map(([name, { id }]) => [name, id]));
+    for (const [node, sidecar] of pending) sidecars.set(this.#service(node).name, (await sidecar).id);
     const resources = { images: this.#images, mounts, sidecars };
     const images = new Map(this.#images);
     for (const { node, name } of this.#project.services)
@@ -282,7 +276,7 @@ export class ComposeContainers implements NodeContainers {
   observations(): readonly Observation[] {
     return !this.#isReady
       ? []
-      : this.#failuresOf(this.#others.filter((service) => this.#isVital(service))).map(environmentError);
+      : this.#failuresOf(this.#others.filter((service) => this.#isNeeded(service))).map(environmentError);
   }
 
   finalObservations(): readonly Observation[] {
@@ -291,7 +285,7 @@ export class ComposeContainers implements NodeContainers {
         .filter((service) => this.#isNeeded(service) && !isJob(service, this.#project.services))
         .map(({ name }) => ({ kind: 'spared-dependency', service: name }) as const),
       ...this.#order.unfinished,
-      ...this.#failuresOf(this.#others.filter((service) => !this.#isVital(service))).map(
+      ...this.#failuresOf(this.#others.filter((service) => !this.#isNeeded(service))).map(
         (exit) => ({ kind: 'failed-service', exit }) as const,
       ),
       ...this.#exits,
@@ -317,14 +311,6 @@ export class ComposeContainers implements NodeContainers {
     return this.#project.services.some(
       ({ node, dependencies }) => node !== null && dependencies.some(({ service }) => service === name),
     );
-  }
-
-  /**
-   * Whether a failure of this service makes the test inconclusive. That is also the case for any service that harness
-   * has kept from restarting, because a node may need it without declaring a dependency.
-   */
-  #isVital(service: ComposeService): boolean {
-    return this.#isNeeded(service) || this.#keptDown.has(service);
   }
 
   #failuresOf(services: readonly ComposeService[]): readonly string[] {

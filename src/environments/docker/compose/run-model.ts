@@ -2,7 +2,6 @@
  * Derives the Compose project of one run from the user's. It shares no name, port, network or volume with the user's
  * project. Each node joins the network namespace of its sidecar, which takes over the node's network settings.
  */
-import type { NodeId } from '../../../core/ids.ts';
 import type { ComposeProject, ComposeService } from '../../../protocol/compose-project.ts';
 import { volume } from '../launch.ts';
 import type { RunContext, SidecarSettings } from '../node-containers.ts';
@@ -38,8 +37,8 @@ const networkFields = ['dns', 'dns_opt', 'dns_search', 'domainname', 'extra_host
 export interface RunResources {
   readonly images: ReadonlyMap<string, string>;
   readonly mounts: RunMounts;
-  /** The container ID of each node's sidecar. */
-  readonly sidecars: ReadonlyMap<NodeId, string>;
+  /** The container ID of each sidecar, by the name of its service. */
+  readonly sidecars: ReadonlyMap<string, string>;
 }
 
 export const containerName = ({ run }: RunContext, { name }: ComposeService): string => `harness-${run}-${name}`;
@@ -65,7 +64,8 @@ export function runModel(context: RunContext, project: ComposeProject, resources
   const services = project.services.map((service) => {
     const { name, node } = service;
     const own = serviceModel(project, service);
-    const dropped = node === null ? replacedFields : [...replacedFields, ...networkFields];
+    const sidecar = sidecars.get(name);
+    const dropped = sidecar === undefined ? replacedFields : [...replacedFields, ...networkFields];
     const settings = {
       ...filterKeys(own, (field) => !dropped.includes(field)),
       image: images.get(name),
@@ -78,11 +78,11 @@ export function runModel(context: RunContext, project: ComposeProject, resources
       ...(assertions && { environment: { ...own.environment, ...assertions.variablesOf(node ?? name) } }),
       deploy: { resources: own.deploy?.resources },
     };
-    if (node === null) return [name, { ...settings, ...ownNetwork(context, project, service) }];
+    if (sidecar === undefined) return [name, { ...settings, ...ownNetwork(context, project, service) }];
     const sysctls = filterKeys(own.sysctls, (key) => !key.startsWith('net.'));
     return [
       name,
-      { ...settings, ...nodeLimits(context, own), sysctls, network_mode: `container:${sidecars.get(node)}` },
+      { ...settings, ...(node !== null && nodeLimits(context, own)), sysctls, network_mode: `container:${sidecar}` },
     ];
   });
   return {

@@ -31,8 +31,6 @@ export class ServiceContainer implements NodeLauncher {
   readonly #restarts: Restarts;
   readonly #onExit: (exit: StartExit) => void;
   #current: Incarnation | null = null;
-  /** Resolves when the latest start of the container, which may be a restart, has succeeded or failed. */
-  #latestStart: Promise<unknown> | undefined;
   /** The exit of the current incarnation. */
   #exit: Exit | null = null;
   /** The exits that the restart policy covered. */
@@ -53,9 +51,7 @@ export class ServiceContainer implements NodeLauncher {
   launch(incarnation: number, onRelaunch?: () => void): Incarnation {
     const launch = (): Incarnation => {
       this.#restarts.onStart();
-      const launched = this.#launcher.launch(incarnation);
-      this.#latestStart = Promise.resolve(launched.started);
-      return launched;
+      return this.#launcher.launch(incarnation);
     };
     this.#exit = null;
     this.#current = new RestartingIncarnation(launch, (exit) => this.#decide(exit, onRelaunch));
@@ -79,11 +75,6 @@ export class ServiceContainer implements NodeLauncher {
     this.#current?.kill();
   }
 
-  /** Waits until the engine has finished a start or restart that is under way. */
-  async awaitPendingStart(): Promise<void> {
-    await this.#latestStart;
-  }
-
   /** A container has `finished` once it has exited with code 0, even if its policy restarts it. */
   get state(): 'waiting' | 'running' | 'finished' | 'failed' {
     if (this.#current === null) return 'waiting';
@@ -105,8 +96,8 @@ export class ServiceContainer implements NodeLauncher {
   }
 
   /**
-   * Returns whether the container is down, starting, listening or silent. A node's sockets are read through its
-   * `sidecar`. Other services have no sidecar, so their sockets can be read only if their image has `cat`.
+   * Returns whether the container is down, starting, listening or silent. Without a `sidecar`, its sockets can be
+   * read only if its image has `cat`.
    */
   async readActivity(sidecar?: Pick<Sidecar, 'sockets'>): Promise<Activity> {
     if (this.#current === null || this.#exit !== null) return { kind: 'down' };

@@ -4,6 +4,7 @@
  */
 import type { NetworkRequest } from '../../real/network-requests.ts';
 import type { ClockSkew, FaultId } from '../../faults.ts';
+import type { OwnNetwork } from './cut-off.ts';
 
 export type SidecarRequest =
   | NetworkRequest
@@ -11,6 +12,10 @@ export type SidecarRequest =
   | { readonly kind: 'capabilities' }
   /** Returns the text of the kernel's tables of TCP sockets. */
   | { readonly kind: 'sockets' }
+  /** Blocks all outgoing packets that would leave the run. */
+  | ({ readonly kind: 'cut-off' } & OwnNetwork)
+  /** Returns the addresses of the connections that have been blocked since then. */
+  | { readonly kind: 'blocked' }
   /** Replaces the content of the file atomically. */
   | { readonly kind: 'write'; readonly path: string; readonly text: string }
   /** Creates a world-writable folder, because a store may run as a user other than root. */

@@ -13,6 +13,7 @@ import { performNetworkRequest } from '../../real/network-requests.ts';
 import type { SidecarCapabilities, SidecarMessage, SidecarReport, SidecarRequest, TunnelMessage } from './protocol.ts';
 import { shapingCapabilities } from '../../real/shaping.ts';
 import { AssertionQueue } from './assertion-queue.ts';
+import { cutOff, listBlocked } from './cut-off.ts';
 import { Tunnels } from './tunnels.ts';
 import { write } from './volume.ts';
 
@@ -29,6 +30,8 @@ async function perform(request: SidecarRequest): Promise<unknown> {
   if (request.kind === 'capabilities') return await detectCapabilities();
   if (request.kind === 'sockets')
     return ['/proc/net/tcp', '/proc/net/tcp6'].map((path) => (existsSync(path) ? readFileSync(path) : '')).join('');
+  if (request.kind === 'cut-off') return await cutOff((await rules()).flavour, request);
+  if (request.kind === 'blocked') return listBlocked();
   if (request.kind === 'clock') return Date.now();
   if (request.kind === 'ahead') return await measureClockOffset(library, clockPath);
   if (request.kind === 'skew') return clock.set(request.fault, request.skew);

@@ -6,6 +6,7 @@ import type { ClockSkew, FaultId } from '../../faults.ts';
 import { withTimeout } from '../../os/timeouts.ts';
 import { type ContainerStreams, attach } from '../container-streams.ts';
 import { NetworkRequests } from '../../real/network-requests.ts';
+import type { OwnNetwork } from './cut-off.ts';
 import type { AssertionBatch, SidecarCapabilities, SidecarMessage, SidecarReport, SidecarRequest } from './protocol.ts';
 
 /**
@@ -105,6 +106,14 @@ export class Sidecar extends NetworkRequests {
   /** Returns the lines of /proc/net/tcp and /proc/net/tcp6 in the node's network namespace. */
   async sockets(): Promise<string> {
     return (await this.request({ kind: 'sockets' })) as string;
+  }
+
+  async cutOff(network: OwnNetwork): Promise<void> {
+    await this.request({ kind: 'cut-off', ...network });
+  }
+
+  async listBlocked(): Promise<readonly string[]> {
+    return (await this.request({ kind: 'blocked' })) as readonly string[];
   }
 
   async write(path: string, text: string): Promise<void> {

@@ -6,13 +6,20 @@ import { invariant } from '../../../core/errors.ts';
 import type { Deployment, Environment } from '../../environment.ts';
 import { RealCluster, startCluster } from '../../real/real-cluster.ts';
 import type { StoreImages } from '../../simulation/server/container/store-images.ts';
+import type { LocalPlatform } from '../local-platform.ts';
 import { type NodePorts, StorePlatform } from '../store-platform.ts';
 import { enclosedFaults } from './enclosure.ts';
 import { ImagePlatform } from './image-platform.ts';
 import { startInitialized } from './initialized-folders.ts';
+import { watchMemory } from './memory-watch.ts';
 
 /** A stub for the cleanup process. The sandbox needs none, because no process or file outlives it. */
 const noJanitor = () => ({ pid: undefined, register: () => {}, forget: () => {}, close: async () => {} });
+
+function limitMemory<Platform extends LocalPlatform>(platform: Platform, { directory }: Deployment): Platform {
+  platform.checkLimits = watchMemory([platform.folder, ...(directory === null ? [] : [directory])]);
+  return platform;
+}
 
 /**
  * Returns an environment that starts nodes in the current sandbox. If `images` is empty, the nodes run programs
@@ -27,11 +34,15 @@ export const enclosed = (supervisor: string, images: StoreImages, folders: 'copi
     invariant(system.kind === 'store', () => 'only a store runs in an enclosure');
     if (images.size > 0)
       return await startCluster(
-        () => new RealCluster(deployment, new ImagePlatform(deployment, system, images, supervisor, noJanitor)),
+        () =>
+          new RealCluster(
+            deployment,
+            limitMemory(new ImagePlatform(deployment, system, images, supervisor, noJanitor), deployment),
+          ),
         signal,
       );
     const start = async (placed: Deployment, earlierPorts?: NodePorts) => {
-      const platform = new StorePlatform(placed, system, { janitor: noJanitor, earlierPorts });
+      const platform = limitMemory(new StorePlatform(placed, system, { janitor: noJanitor, earlierPorts }), placed);
       return { cluster: await startCluster(() => new RealCluster(placed, platform), signal), ports: platform.ports };
     };
     return folders === 'copied' ? await startInitialized(deployment, start) : (await start(deployment)).cluster;

@@ -1,10 +1,11 @@
 /**
  * An _enclosure_ is a sandbox of Linux namespaces for real, untraced processes. The supervisor creates it without root
- * (`supervisor/native/isolation/enclosure.c`). Its processes reach no other host, use none of the machine's ports, and
+ * (`supervisor/native/isolation/enclosure.c`). Its processes reach no other host, use none of the machine's ports or sockets, and
  * write only to memory. They all end when the command that it was created for exits.
  */
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { listMachinePorts, machinePortsVariable } from '../../blocked-attempts.ts';
 import type { Environment } from '../../environment.ts';
 import { buildSupervisor } from '../../supervisor/supervisor-build.ts';
 
@@ -42,5 +43,6 @@ export function enclose(
   maxCores: number = Infinity,
 ): readonly [program: string, args: readonly string[]] {
   const pinning = maxCores < availableParallelism() ? ['taskset', '-c', chooseCores(maxCores).join()] : [];
-  return [buildSupervisor(), [hasContainers ? 'isolate-containers' : 'isolate', ...pinning, ...command]];
+  const ports = ['env', `${machinePortsVariable}=${listMachinePorts().join()}`];
+  return [buildSupervisor(), [hasContainers ? 'isolate-containers' : 'isolate', ...pinning, ...ports, ...command]];
 }

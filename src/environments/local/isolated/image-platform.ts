@@ -87,11 +87,6 @@ export class ImagePlatform extends LocalPlatform {
     return this.#compose === undefined ? imageFolder : undefined;
   }
 
-  /** Always succeeds, because these containers have no route to other hosts, and see none of the machine's files. */
-  async isolate(): Promise<boolean> {
-    return true;
-  }
-
   async prepare(): Promise<void> {
     if (this.#containers.includes(undefined) || this.deployment.upgradeFrom !== undefined)
       throw new UnsupportedError(

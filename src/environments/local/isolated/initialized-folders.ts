@@ -42,8 +42,7 @@ async function startFrom(copy: Copy | null, deployment: Deployment, start: Start
   rmSync(directory, { recursive: true, force: true });
   if (copy === null) return await start({ ...deployment, directory });
   await copyFolder(copy.folder, directory);
-  // Skip the check for user data: the first start has passed it, and the copy has only what that start created.
-  return await start({ ...deployment, directory, needsOwnData: false }, copy.ports);
+  return await start({ ...deployment, directory }, copy.ports);
 }
 
 export async function startInitialized(deployment: Deployment, start: Start): Promise<RealCluster> {

@@ -11,6 +11,7 @@ import { collectAssertions } from '../supervised-assertions.ts';
 import { supervise } from '../../supervisor/supervised-process.ts';
 import { eventKinds } from '../../supervisor/supervisor-channel.ts';
 import { ServerNode } from './server-node.ts';
+import type { BlockedAttempt } from '../../blocked-attempts.ts';
 import type { Executable } from '../../environment.ts';
 import { type ServerLaunch, toContainerSettings } from './container/container.ts';
 import { imageFolder, listImageFiles } from './container/store-images.ts';
@@ -85,7 +86,9 @@ export class ServerLauncher {
         : undefined;
     const { assertions } = this.#parts;
     const onAssertions = assertions && collectAssertions(self, assertions, container);
-    const hooks = { onRefusal, onAssertions, shouldStall, debugger: deployment.debugger?.forNode(self) };
+    const { blocked } = deployment;
+    const onBlocked = blocked && ((attempt: BlockedAttempt) => blocked.add({ ...attempt, by: self }));
+    const hooks = { onRefusal, onBlocked, onAssertions, shouldStall, debugger: deployment.debugger?.forNode(self) };
     const machine: ServerNode = new ServerNode(context, {
       supervisor: supervise({ ...launch, ...hooks }, seeds, [network, ...events, ...disk.attach()]),
       host,

@@ -71,7 +71,7 @@ export class Servers {
     this.#options = options;
     this.stalls = new ThreadStalls(timeline, system.intendedExits);
     const project = projectOf(system);
-    const { nodes, hasMessageFaults, onTcpMessage } = deployment;
+    const { nodes, hasMessageFaults, onTcpMessage, blocked } = deployment;
     const addresses = assignAddresses(nodes.length, project);
     const clientHost = { name: testClients, address: addresses.clients, isNode: false };
     const hosts = addresses.servers.map((address, index) => ({
@@ -91,6 +91,11 @@ export class Servers {
       timeline,
       network,
       messages,
+      confinement: blocked && {
+        blocked,
+        nameOf: (host) => (host === clientHost ? 'the client' : host.name),
+        hasImage: (host) => containers[hosts.indexOf(host)] !== undefined,
+      },
       onData: (stage, from, to) => this.#onData(stage, from, to),
       serviceOf: hasMessageFaults === true || onTcpMessage !== undefined ? serviceOf : undefined,
     });
@@ -117,6 +122,7 @@ export class Servers {
       log: options.logClient,
       onOperations: (operations) => system.setOperations?.(operations),
       onRefusal: (call) => options.onRefusal(clientHost.name, call),
+      onBlocked: blocked && ((attempt) => blocked.add({ ...attempt, by: 'the client' })),
       onFailure: options.onFailure,
     });
     this.world = {

@@ -12,7 +12,7 @@ import type { NodeLaunch } from '../../../protocol/store-node.ts';
 import { type ClientId, encodeFrame, withField } from '../../../protocol/wire.ts';
 import { quoteErrors } from '../../program-error.ts';
 import { ProgramLog } from '../program/program-log.ts';
-import type { ProgramEnd } from '../../program-process.ts';
+import type { ProgramEnd, ProgramLaunch } from '../../program-process.ts';
 import { type Supervisor, supervise } from '../../supervisor/supervised-process.ts';
 import { type RequestEvent, eventKinds, standardStreams } from '../../supervisor/supervisor-channel.ts';
 import type { StreamHost } from './host-links.ts';
@@ -45,6 +45,7 @@ export interface StoreClientsOptions {
   readonly log: ((line: string) => void) | undefined;
   readonly onOperations: (operations: readonly string[]) => void;
   readonly onRefusal: (call: string) => void;
+  readonly onBlocked: ProgramLaunch['onBlocked'];
   /** Called if the process ends, with a whole sentence. */
   readonly onFailure: (failure: Observation) => void;
 }
@@ -96,7 +97,7 @@ export class StoreClients {
   #cancelStep: Cancel = () => {};
 
   constructor(options: StoreClientsOptions) {
-    const { host, streams, seed, directory, onRefusal } = options;
+    const { host, streams, seed, directory, onRefusal, onBlocked } = options;
     this.#options = options;
     this.#sockets = streams.attach(host, (event) => this.#send(event));
     const launch = {
@@ -105,6 +106,7 @@ export class StoreClients {
       directory,
       hasFreeClock: true,
       onRefusal,
+      onBlocked,
     };
     const network = { kind: eventKinds.network, number: 0, data: streams.settings(host) };
     this.#supervisor = supervise(launch, { random: seed, pid: 0 }, [network]);

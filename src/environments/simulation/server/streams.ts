@@ -2,6 +2,7 @@
 import { constants } from 'node:os';
 import type { NodeId } from '../../../core/ids.ts';
 import type { ObservationOf } from '../../../core/observed/observations.ts';
+import type { BlockedAttempts } from '../../blocked-attempts.ts';
 import type { SentMessage } from '../../environment.ts';
 import { type RequestEvent, type ResponseEvent, eventKinds } from '../../supervisor/supervisor-channel.ts';
 import { Causes } from './causes.ts';
@@ -19,6 +20,10 @@ export interface StreamsOptions extends HostLinksOptions {
    * this function is not given, `watch` sees no messages.
    */
   readonly serviceOf?: ((host: StreamHost) => string) | undefined;
+  /** Set in a confined run. Outside a simulation, a host without an image would share the machine's loopback interface. */
+  readonly confinement?:
+    | { readonly blocked: BlockedAttempts; nameOf(host: StreamHost): string; hasImage(host: StreamHost): boolean }
+    | undefined;
 }
 
 /** Decides what happens to a message. A watcher that returns `hold` can call `send` later to release the message. */
@@ -140,6 +145,7 @@ export class Streams {
     else if (kind === eventKinds.listen) {
       const [address = '', port, v6Only] = bytes.toString().split(' ');
       incarnation.listeners.set(id, { address, port: Number(port), isV6Only: v6Only === '1' });
+      this.#options.confinement?.blocked.addOwnPort(Number(port));
     } else if (kind === eventKinds.datagram || kind === eventKinds.unreachable)
       this.#sendDatagram(host, { kind, number: id, data: Buffer.from(bytes) });
   }
@@ -152,6 +158,7 @@ export class Streams {
   #connect(host: StreamHost, incarnation: Incarnation, id: number, endpoints: string): void {
     const [address = '', port] = endpoints.split(' ');
     const target = this.#route(host, address);
+    this.#noteIfOutside(host, target, `${address.includes(':') ? `[${address}]` : address}:${port}`);
     if (target === undefined)
       return incarnation.send({ kind: eventKinds.connected, number: id, data: `${ENETUNREACH}` });
     const { serviceOf, onData } = this.#options;
@@ -189,6 +196,13 @@ export class Streams {
     const end = new TcpEnd(host, connection, target);
     this.#open(end, incarnation, id);
     end.connect();
+  }
+
+  #noteIfOutside(from: StreamHost, to: StreamHost | undefined, target: string): void {
+    const { confinement } = this.#options;
+    if (to === undefined) confinement?.blocked.add({ kind: 'connection', target, by: confinement.nameOf(from) });
+    else if (to === from && confinement?.hasImage(from) === false)
+      confinement.blocked.addLoopback(target, confinement.nameOf(from));
   }
 
   #intercept({ host, peer }: TcpEnd, sites: SentMessage['sites'], send: () => void): Fate {

@@ -14,7 +14,7 @@
 // run it, the command prints the cause and exits with 1. The launcher stays in the background until harness closes its
 // channel.
 //
-// With arguments, it instead runs a command untraced (see enclosure.c and container.c in isolation/).
+// With arguments, it instead runs a command untraced (see confinement.c, enclosure.c and container.c in isolation/).
 #include "session/session.h"
 
 #include <dirent.h>
@@ -82,6 +82,7 @@ static void close_inherited_descriptors(void) {
 int main(int count, char *arguments[]) {
   if (count > 2 && strcmp(arguments[1], "isolate") == 0) enclosure_run(arguments + 2, false);
   if (count > 2 && strcmp(arguments[1], "isolate-containers") == 0) enclosure_run(arguments + 2, true);
+  if (count > 2 && strcmp(arguments[1], "confine") == 0) confinement_run(arguments + 2);
   if (count > 2 && strcmp(arguments[1], "contain") == 0) container_run(arguments + 2);
   close_inherited_descriptors();
   const char *cause = launch_check();

@@ -1,7 +1,6 @@
 /** The hooks of the workload `commands` for etcd. */
 import { markBuiltIn } from '../../../../src/core/store-commands.ts';
 import type { Etcd3, IHashKVResponse } from 'etcd3';
-import { pluralize } from '../../../../src/core/format.ts';
 import type { CommandFields } from '../../../../src/store-api/commands/command-fields.ts';
 import type { StoreAddress } from '../../../../src/store-api/definition.ts';
 import { Redirect } from '../../../../src/store-api/failures.ts';
@@ -79,21 +78,9 @@ async function compareLeases({ connection }: Client): Promise<string | undefined
   return undefined;
 }
 
-/**
- * Counts the existing keys, leases or users. `root` is ignored: authentication requires it, and no generated command uses
- * it.
- */
-async function findUserData({ connection }: Client): Promise<string | undefined> {
-  const zero = Buffer.of(0);
-  const { count } = await connection.kv.range({ key: zero, range_end: zero, count_only: true });
-  if (Number(count) > 0) return pluralize(Number(count), 'key');
-  const { leases } = await connection.leaseClient.leaseLeases();
-  if (leases.length > 0) return pluralize(leases.length, 'lease');
-  const users = (await connection.auth.userList()).users.filter((name) => name !== 'root');
-  return users.length > 0 ? pluralize(users.length, 'user') : undefined;
-}
-
-export const etcdCommands: Required<Omit<CommandFields<Client, StoreAddress>, 'mayDiffer' | 'reset'>> = {
+export const etcdCommands: Required<
+  Pick<CommandFields<Client, StoreAddress>, 'commands' | 'dump' | 'position' | 'verify'>
+> = {
   commands: {
     generator,
     run,
@@ -109,7 +96,6 @@ export const etcdCommands: Required<Omit<CommandFields<Client, StoreAddress>, 'm
     onlyIfNamed: true,
   },
   dump: ({ connection }) => dumpMember(connection),
-  findUserData,
   verify: async (own, address) => (await compareHashes(own, address)) ?? (await compareLeases(own)),
   position: async ({ connection }) => (await connection.maintenance.status()).raftAppliedIndex,
 };

@@ -1,18 +1,16 @@
 /** The hooks of the workload `commands` for Redis, Valkey and Kvrocks. */
 import { markBuiltIn } from '../../../../src/core/store-commands.ts';
 import { UsageError } from '../../../../src/core/errors.ts';
-import { joinNames } from '../../../../src/core/format.ts';
 import type { CommandFields } from '../../../../src/store-api/commands/command-fields.ts';
-import { isInNodeFolder } from '../../../../src/store-api/commands/user-data.ts';
 import type { StoreAddress } from '../../../../src/store-api/definition.ts';
 import { Redirect, Refused } from '../../../../src/store-api/failures.ts';
 import { type Connection, askInfo, classify } from '../connection.ts';
 import { type ServerDescription, describeServer, hasOwnConfiguration } from './description.ts';
-import { dumpServer, listDatabases, mayDiffer, readFunctions } from './dump.ts';
+import { dumpServer, mayDiffer } from './dump.ts';
 import { parse } from './file.ts';
 import { generator } from './generator.ts';
 import { races, reset } from './races.ts';
-import { askerOf, encode, fieldsOf, textOf } from './replies.ts';
+import { askerOf, encode } from './replies.ts';
 import { withTexts } from '../../reply-texts.ts';
 import { writeScript } from './shell-script.ts';
 import {
@@ -94,24 +92,9 @@ async function askReplication({ server }: Connection): ReturnType<typeof askInfo
   return info;
 }
 
-/**
- * Looks for existing keys and functions, using only commands that are cheap on a large server. It covers every database,
- * because `FLUSHALL` empties them all.
- */
-async function findUserData({ server }: Connection, address: StoreAddress): Promise<string | undefined> {
-  const ask = askerOf(server);
-  const databases = new Set(await listDatabases(ask));
-  // Also try RANDOMKEY, because Kvrocks reports a stale key count in INFO, and an account may not be allowed to run INFO.
-  const key = await ask('RANDOMKEY');
-  if (key !== null && typeof key !== 'string') throw new Error(`RANDOMKEY failed: ${textOf(key)}`);
-  if (key !== null) databases.add('0');
-  const found = [...databases].map((number) => `keys in database ${number}`);
-  if ((await readFunctions(ask)).length > 0) found.push('functions');
-  const isOwn = found.length === 0 || isInNodeFolder(address, fieldsOf(await ask('CONFIG', 'GET', 'dir'))['dir']);
-  return isOwn ? undefined : joinNames(found);
-}
-
-export const redisCommands: Required<Omit<CommandFields<CommandClient, StoreAddress>, 'reset'>> = {
+export const redisCommands: Required<
+  Pick<CommandFields<CommandClient, StoreAddress>, 'commands' | 'dump' | 'position' | 'verify' | 'mayDiffer'>
+> = {
   commands: {
     async describe({ server, isCluster }, address) {
       if (isCluster)
@@ -135,7 +118,6 @@ export const redisCommands: Required<Omit<CommandFields<CommandClient, StoreAddr
     onlyIfNamed: true,
   },
   dump: ({ server }) => dumpServer(askerOf(server)).catch(classify),
-  findUserData: (own, address) => findUserData(own, address).catch(classify),
   async position(own) {
     const info = await askReplication(own);
     return [info['master_replid'] ?? null, info['slave_repl_offset'] ?? info['master_repl_offset'] ?? null];

@@ -1,8 +1,8 @@
 /** Asks a server which commands and settings it has, and keeps those that are safe to use. */
+import { posix } from 'node:path';
 import { readFile } from 'node:fs/promises';
 import { UsageError, messageOf } from '../../../../src/core/errors.ts';
 import type { Json } from '../../../../src/core/json.ts';
-import { isInNodeFolder } from '../../../../src/store-api/commands/user-data.ts';
 import type { StoreAddress } from '../../../../src/store-api/definition.ts';
 import { type Ask, fieldsOf, itemsOf, pairsOf, textOf } from './replies.ts';
 
@@ -110,9 +110,10 @@ export const countKeys = (all: readonly Argument[] | null): number =>
  * Whether the server's configuration file is in the folder that harness created, so that `CONFIG REWRITE` may overwrite
  * it.
  */
-export async function hasOwnConfiguration(ask: Ask, address: StoreAddress): Promise<boolean> {
-  const [, file] = /^config_file:([^\r\n]*)/m.exec(textOf(await ask('INFO', 'server'))) ?? [];
-  return isInNodeFolder(address, file && Buffer.from(file, 'latin1').toString());
+export async function hasOwnConfiguration(ask: Ask, { folder }: StoreAddress): Promise<boolean> {
+  const [, file = ''] = /^config_file:([^\r\n]*)/m.exec(textOf(await ask('INFO', 'server'))) ?? [];
+  const path = Buffer.from(file, 'latin1').toString();
+  return folder !== undefined && posix.isAbsolute(path) && !`${posix.relative(folder, path)}/`.startsWith('../');
 }
 
 /**

@@ -1,5 +1,4 @@
 /** The dialect of DuckDB. It has no savepoints, and no integrity check. */
-import { pluralize } from '../../../../src/core/format.ts';
 import type { Dump } from '../../../../src/core/store-commands.ts';
 import { type Reader, type SqlDialect, type SqlShell, extendGrammar } from '../dialect.ts';
 import { collectFacets, filterFacets, readCatalogs, readRows } from '../dumps.ts';
@@ -103,11 +102,6 @@ export const duckdb: SqlDialect = {
        ORDER BY 1, column_index`,
     ),
   dump,
-  async surveyData({ read }) {
-    const { length } = Object.keys(collectFacets(await read(schemaQuery)));
-    const [[path] = []] = await read('SELECT path FROM duckdb_databases() WHERE database_name = current_database()');
-    return { found: length === 0 ? [] : [`${pluralize(length, 'object')} in its database`], path };
-  },
   // Only the start of a message counts, because the rest may be a user's text.
   isInternalError: ({ message }) =>
     /^(?:\w+ Error: Failed to commit: )?(?:(?:INTERNAL|FATAL|Serialization) Error|IO Error: Corrupt)/i.test(message),

@@ -1,5 +1,4 @@
 /** The dialect of MySQL and MariaDB. Each of them rejects the few templates that are meant for the other. */
-import { pluralize } from '../../../../src/core/format.ts';
 import { type Dump, unreadable } from '../../../../src/core/store-commands.ts';
 import { isRefused } from '../../../../src/store-api/failures.ts';
 import { describeSoftware } from '../../judging-script.ts';
@@ -106,26 +105,6 @@ async function dump(reader: Reader): Promise<Dump> {
   return objects;
 }
 
-const count = (source: string, schema: string, name: string): string =>
-  `(SELECT count(*) FROM information_schema.${source} WHERE ${isOwn(schema, name)})`;
-
-/** Counts the accounts other than the built-in ones, such as `root`, and the client's own. */
-const otherAccountsQuery = `SELECT count(*) FROM mysql.user
-  WHERE user NOT REGEXP '^$|^(root|mysql|PUBLIC|(mysql|mariadb)[.].*)$' AND user <> substring_index(current_user(), '@', 1)`;
-
-const surveyData: NonNullable<SqlDialect['surveyData']> = async ({ read, tryRead }) => {
-  const tables = count('tables', 'table_schema', 'table_name');
-  const total = Number(
-    (await read(`SELECT ${tables} + ${count('routines', 'routine_schema', 'routine_name')}`))[0]?.[0],
-  );
-  const [[accounts = 0] = []] = (await tryRead(otherAccountsQuery)) ?? [];
-  const found = [
-    ...(total === 0 ? [] : [`${pluralize(total, 'object')} in its databases`]),
-    ...(Number(accounts) === 0 ? [] : [pluralize(Number(accounts), 'other account')]),
-  ];
-  return { found, path: (await tryRead('SELECT @@datadir'))?.[0]?.[0] };
-};
-
 async function verify({ read }: Reader): Promise<string | undefined> {
   const names = (await read(tablesQuery)).flatMap(([name, , type]) => (type === 'table' ? (name as string) : []));
   // A row has the table, the operation, the type of the message, and the message.
@@ -194,7 +173,6 @@ export const mysql: SqlDialect = {
     read(`SELECT ${nameOf('table_schema', 'table_name')}, column_name FROM information_schema.columns
       WHERE table_schema = database() AND table_name NOT REGEXP '^v[0-9]$' ORDER BY table_name, ordinal_position`),
   dump,
-  surveyData,
   verify,
   isInternalError: ({ cause }) => internalErrors.has((cause as { readonly errno?: unknown } | undefined)?.errno),
   // SQLSTATE 45000 comes from a user's SIGNAL statement, which can raise any error number, even an internal one.

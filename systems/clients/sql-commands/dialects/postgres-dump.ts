@@ -1,7 +1,6 @@
 /** Reads all data of a PostgreSQL database. No query returns an OID, because those differ between logical replicas. */
-import { pluralize } from '../../../../src/core/format.ts';
 import type { Dump } from '../../../../src/core/store-commands.ts';
-import type { Reader, SqlDialect } from '../dialect.ts';
+import type { Reader } from '../dialect.ts';
 import { collectFacets, filterFacets, readCatalogs, readRows } from '../dumps.ts';
 
 /** An SQL condition on a schema's name. It excludes the system schemas, and harness's own, which start with `harness_`. */
@@ -89,29 +88,6 @@ const catalogQueries = {
         ('pg_class'::regclass, 'pg_attrdef'::regclass, 'pg_constraint'::regclass, 'pg_trigger'::regclass, 'pg_proc'::regclass)
       GROUP BY classid, objid HAVING bool_and(deptype <> 'i') OFFSET 0) AS objects,
     pg_identify_object(classid, objid, 0) WHERE identity !~ 'pg_temp|harness_|^amcheck$'`,
-};
-
-/**
- * Counts the existing user objects, roles and databases. Any other database counts as user data even if it is empty,
- * because looking inside would need a new connection.
- */
-export const surveyData: NonNullable<SqlDialect['surveyData']> = async ({ read, tryRead }) => {
-  const [[objects, roles, databases] = []] = await read(`WITH ${relations} SELECT
-    (SELECT count(*) FROM relations WHERE id NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e'))
-      + (SELECT count(*) FROM pg_proc WHERE pronamespace IN (SELECT oid FROM spaces)
-        AND oid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e'))
-      + (SELECT count(*) FROM pg_type WHERE typnamespace IN (SELECT oid FROM spaces) AND typtype IN ('d', 'e')
-        AND oid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'e'))
-      + (SELECT count(*) FROM spaces WHERE nspname <> 'public')
-      + (SELECT count(*) FROM pg_largeobject_metadata),
-    (SELECT count(*) FROM pg_roles WHERE oid >= ${firstUserOid} AND rolname <> current_user),
-    (SELECT count(*) FROM pg_database WHERE NOT datistemplate AND datname <> current_database())`);
-  const found = [
-    ...(Number(objects) === 0 ? [] : [`${pluralize(Number(objects), 'object')} in its database`]),
-    ...(Number(roles) === 0 ? [] : [pluralize(Number(roles), 'other role')]),
-    ...(Number(databases) === 0 ? [] : [pluralize(Number(databases), 'other database')]),
-  ];
-  return { found, path: (await tryRead('SHOW data_directory'))?.[0]?.[0] };
 };
 
 const selectRows = (table: string): string => `SELECT ROW(x.*)::text AS whole FROM ONLY ${table} x`;

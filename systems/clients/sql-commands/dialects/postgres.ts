@@ -1,7 +1,7 @@
 /** The dialect of PostgreSQL. */
 import { type Reader, type SqlDialect, extendGrammar } from '../dialect.ts';
 import { commonGrammar, postgresLikeGrammar, richTypeGrammar, savepointGrammar } from './common-grammar.ts';
-import { amcheckQueries, amcheckSetup, dump, relations, surveyData } from './postgres-dump.ts';
+import { amcheckQueries, amcheckSetup, dump, relations } from './postgres-dump.ts';
 import { postgresShell } from './postgres-shell.ts';
 import { postgresDriver } from './race-drivers.ts';
 import { onConflictClauses, postgresLikeChanges } from './race-statements.ts';
@@ -92,7 +92,6 @@ export const postgres: SqlDialect = {
     read(`WITH ${relations} SELECT name, attname FROM relations JOIN pg_attribute ON attrelid = id
       WHERE relkind IN ('r', 'p') AND attnum > 0 AND NOT attisdropped ORDER BY name, attnum`),
   dump,
-  surveyData,
   preparation: amcheckSetup,
   verify,
   isInternalError: (error) => codeOf(error).startsWith('XX') && !ordinaryErrors.test(error.message),

@@ -1,5 +1,4 @@
 /** The dialects of SQLite and of Turso, which reimplements it. */
-import { pluralize } from '../../../../src/core/format.ts';
 import type { Dump } from '../../../../src/core/store-commands.ts';
 import {
   type Grammar,
@@ -231,11 +230,6 @@ export const sqlite: SqlDialect = {
     return rows;
   },
   dump,
-  async surveyData(reader) {
-    const { length } = await listSchema(reader);
-    const [[, , file] = []] = (await reader.tryRead('PRAGMA database_list')) ?? [];
-    return { found: length === 0 ? [] : [`${pluralize(length, 'object')} in its database`], path: file };
-  },
   async verify({ read }) {
     const problems = ((await read('PRAGMA integrity_check')).flat() as string[]).join('; ');
     return problems === 'ok' ? undefined : problems;

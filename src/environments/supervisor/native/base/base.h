@@ -83,7 +83,12 @@ typedef enum {
   EVENT_DEBUG,      // To the supervisor, also in a request with a negative time. See debug.c.
   EVENT_STALLS,     // To the supervisor: 0 before the start enables stalls.c, and a thread's id releases that thread.
   EVENT_ASSERTIONS, // To the supervisor, before EVENT_START: enables assertions.c. From it: the new bytes of that file.
+  // To the supervisor, before EVENT_START: confines the program. From it: the number is a BlockedKind, and the text
+  // names what the program has tried to reach.
+  EVENT_BLOCKED,
 } EventKind;
+
+typedef enum { BLOCKED_CONNECTION, BLOCKED_LOOKUP, BLOCKED_WRITE } BlockedKind;
 
 // The number of the events of all UDP sockets.
 enum { DATAGRAM_STREAM = 3 };
@@ -159,6 +164,8 @@ bool session_has_reason(void);
 // Tells harness that a call fails although it works on Linux, so that a later failure is not blamed on the program.
 // `call` is a constant that completes "The simulation refused ...".
 void report_refusal(const char *call);
+// Tells harness that a confined program has tried to reach something outside its run.
+void report_blocked(BlockedKind kind, const char *target);
 // Ends the session because a system call of the supervisor has failed with errno.
 _Noreturn void fail(const char *call);
 

@@ -49,4 +49,8 @@ void report_refusal(const char *call) {
   recent_add(RECENT_DECLINED, call);
 }
 
+void report_blocked(BlockedKind kind, const char *target) {
+  memcpy(channel_add_event(EVENT_BLOCKED, kind, strlen(target)), target, strlen(target));
+}
+
 void fail(const char *call) { unsupported("%s failed in its supervisor (%s)", call, strerror(errno)); }

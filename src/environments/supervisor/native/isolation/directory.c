@@ -19,6 +19,11 @@
 #define HOME_LINK PRIVATE_FOLDER "home"
 
 static bool has_namespaces;
+static bool is_confined;
+
+void directory_confine(void) { is_confined = true; }
+
+bool directory_is_confined(void) { return is_confined; }
 
 static void limit_capabilities(void) {
   for (int number = 0; prctl(PR_CAPBSET_READ, number) >= 0; number++)
@@ -92,7 +97,7 @@ static const char *find_restriction(void) {
   return "Check the sysctl user.max_user_namespaces, and the security profile if this is a container";
 }
 
-static void require_namespaces(bool (*enter)(void)) {
+void directory_require_namespaces(bool (*enter)(void)) {
   // Read the settings before entering a new user namespace, which has its own limits.
   const char *restriction = find_restriction();
   if (!enter())
@@ -100,15 +105,27 @@ static void require_namespaces(bool (*enter)(void)) {
 }
 
 static void enter_image(void) {
-  require_namespaces(isolate_mounts);
+  directory_require_namespaces(isolate_mounts);
   root_enter();
   limit_capabilities();
 }
 
+// Makes the machine's files read-only. The server's folder is below PRIVATE_FOLDER.
+static void protect_machine(void) {
+  const char *const folders[] = {"/proc", PRIVATE_FOLDER, "/tmp"};
+  const size_t count = COUNT(folders) - !temporary_is_private();
+  int copies[COUNT(folders)];
+  for (size_t i = 0; i < count; i++) copies[i] = mounts_copy(folders[i]);
+  if (!mounts_restrict_all(MS_RDONLY)) fail("mount_setattr");
+  for (size_t i = 0; i < count; i++) mounts_attach(copies[i], folders[i]);
+  if (chdir(FIXED_DIRECTORY) != 0) fail("chdir");
+}
+
 static void isolate_server(const char *directory) {
   temporary_prepare(directory);
-  require_namespaces(rename_current_directory);
+  directory_require_namespaces(rename_current_directory);
   temporary_mount();
+  if (is_confined) protect_machine();
   const char *home = getenv("HOME");
   if (symlink(home != NULL && home[0] == '/' ? home : "/nonexistent", HOME_LINK) != 0) fail("symlink");
   if (!users_drop_capabilities()) fail("capset");

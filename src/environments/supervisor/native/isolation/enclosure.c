@@ -26,11 +26,13 @@ void enclosure_write(const char *path, const char *text) {
 // Mounts the simulation's versions of /etc/passwd, /etc/hosts and similar files, so that a server sees the same user
 // and host names as it does there. A file that the machine lacks stays missing.
 static void replace_identity_files(void) {
-  static const char *const targets[] = {"/etc/passwd", "/etc/group", "/etc/hosts", "/etc/nsswitch.conf"};
+  static const char *const targets[] = {"/etc/passwd", "/etc/group", "/etc/hosts", "/etc/nsswitch.conf",
+                                        "/etc/resolv.conf"};
   for (size_t i = 0; i < COUNT(targets); i++) {
     char source[64];
     snprintf(source, sizeof source, PRIVATE_FOLDER ".%s", basename(targets[i]));
-    enclosure_write(source, network_fixed_file(targets[i]));
+    const bool is_resolver = strcmp(targets[i], "/etc/resolv.conf") == 0;
+    enclosure_write(source, is_resolver ? RESOLVER_SETTINGS : network_fixed_file(targets[i]));
     if (mount(source, targets[i], NULL, MS_BIND, NULL) != 0 && errno != ENOENT) fail("mount");
   }
 }
@@ -39,9 +41,10 @@ static void mount_files(void) {
   char directory[PATH_MAX];
   if (getcwd(directory, sizeof directory) == NULL) fail("getcwd");
   if (mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) != 0 || !mounts_restrict_all(MS_RDONLY)) fail("mount_setattr");
-  // An empty /run hides the Unix sockets of the machine's services, which a read-only mount would leave reachable.
+  // All clusters share the memory of PRIVATE_FOLDER. `local/isolated/memory-watch.ts` limits each of them.
   if (mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL) != 0 ||
-      mount("tmpfs", "/run", "tmpfs", 0, NULL) != 0 || mount("tmpfs", PRIVATE_FOLDER, "tmpfs", 0, NULL) != 0)
+      mount("tmpfs", "/run", "tmpfs", 0, "size=64m") != 0 ||
+      mount("tmpfs", PRIVATE_FOLDER, "tmpfs", 0, "size=25%") != 0)
     fail("mount");
   temporary_mount();
   replace_identity_files();
@@ -74,6 +77,7 @@ void enclosure_run(char *const command[], bool has_containers) {
   // If a server exhausts the memory, the kernel should kill these processes first.
   enclosure_write("/proc/self/oom_score_adj", "1000");
   continue_in_child();
+  monitor_start();
   if (has_containers) users_keep_capabilities(CAP_TO_MASK(CAP_NET_ADMIN) | CAP_TO_MASK(CAP_SYS_ADMIN));
   if (!users_drop_capabilities()) fail("capset");
   execvp(command[0], command);

@@ -4,7 +4,9 @@
 
 #include "../base/base.h"
 
+#include <fcntl.h>
 #include <linux/capability.h>
+#include <sys/un.h>
 
 // root.c
 
@@ -34,6 +36,8 @@ bool root_is_shared(const char *path);
 bool root_has_shared_mount(void);
 // Whether /proc/1/fd/1 and /proc/1/fd/2 lead to the output of the program.
 bool root_has_pid1(void);
+// Creates a file or a directory with its parents, unless it exists. A failure shows when the path is used.
+void root_create_path(const char *path, bool is_directory);
 
 // temporary.c
 
@@ -41,7 +45,12 @@ bool root_has_pid1(void);
 // second afterwards. Both are called in the working directory.
 void temporary_prepare(const char *directory);
 void temporary_mount(void);
+// Mounts an overlay on /tmp whose changes go to the existing folder `changes`. Returns false if the kernel refuses
+// that.
+bool temporary_overlay(const char *changes, const char *work);
 bool temporary_is_private(void);
+// Whether a real path names one of the machine's files that the private /tmp shows unchanged.
+bool temporary_is_from_machine(const char *path);
 // Saves the server's files in /tmp for its next incarnation. The server's processes must have ended.
 void temporary_save(void);
 
@@ -58,8 +67,18 @@ bool network_configure(void);
 // replaced.
 const char *network_fixed_file(const char *path);
 
+// mounts.c
+
+// Adds MS_RDONLY or MS_NOSUID to every mount of the namespace. It fails before Linux 5.12.
+bool mounts_restrict_all(uint64_t flags);
+// Returns a detached copy of a folder with the mounts below it, which mounts_restrict_all does not affect.
+int mounts_copy(const char *folder);
+void mounts_attach(int copy, const char *folder);
+
 // users.c
 
+// Makes every user and group keep its id in the new user namespace.
+void users_keep_ids(void);
 // Sets the ids that the caller gets in its new user namespace.
 void users_choose_ids(uid_t user, gid_t group);
 // Sets additional Linux capabilities, such as CAP_NET_ADMIN, that users_drop_capabilities will not drop.
@@ -68,8 +87,6 @@ void users_keep_capabilities(uint32_t mask);
 bool users_enter_namespace(void);
 // Whether the namespace also has the ids of other users and groups, which only root can map.
 bool users_are_all_mapped(void);
-// Adds MS_RDONLY or MS_NOSUID to every mount of the namespace. It fails before Linux 5.12.
-bool mounts_restrict_all(uint64_t flags);
 // Limits the supervisor to the capabilities that the program will have. The program must open the supervisor's
 // descriptors in /proc, which is allowed only if the supervisor has no capability that the program lacks.
 bool users_drop_capabilities(void);
@@ -90,10 +107,56 @@ enum {
   CAP_TO_MASK(CAP_SYS_PTRACE)
 };
 
+// Makes directory_enter protect the machine's files from a program that has a network.
+void directory_confine(void);
+bool directory_is_confined(void);
+// Calls `enter`. If that fails, ends with the setting that forbids user namespaces.
+void directory_require_namespaces(bool (*enter)(void));
 // Finds out whether directory_enter may use namespaces.
 void directory_probe(void);
 // Enters the working directory, and the namespaces of a program that has a network.
 void directory_enter(const char *directory, const char *program);
+
+// outside.c
+
+typedef enum { CHANGE_OPEN, CHANGE_CONTENT, CHANGE_CREATE, CHANGE_REMOVE } FileChange;
+
+// A system call that changes a file. Its first argument is the path or, with `has_folder`, the folder of the path.
+typedef struct {
+  int number;
+  FileChange change;
+  bool has_folder;
+} ChangingCall;
+
+enum { CHANGING_CALL_COUNT = 12, CHANGING_FLAGS = O_WRONLY | O_RDWR | O_CREAT | O_TRUNC, DNS_PORT = 53 };
+
+extern const ChangingCall changing_calls[CHANGING_CALL_COUNT];
+
+// Reads up to a page of a process's memory, and returns how many bytes it got.
+size_t outside_read(pid_t pid, uint64_t address, void *bytes, size_t length);
+// Whether the system call is about to fail because its file is the machine's. If so, sets `path`.
+bool outside_find_write(pid_t pid, long number, const uint64_t arguments[], char path[PATH_MAX]);
+// Whether the address names a socket of one of the machine's servers. If so, sets `path`.
+bool outside_find_socket(pid_t pid, const struct sockaddr_un *address, char path[PATH_MAX]);
+// Whether a DNS query asks for the IPv4 address of a host. If so, sets `name`.
+bool outside_find_host(const unsigned char *query, size_t length, char name[NAME_MAX + 1]);
+
+// monitor.c
+
+// An address that is reserved for documentation. `local/namespace-network.ts` has it too.
+#define NAME_SERVER "192.0.2.53"
+#define RESOLVER_SETTINGS "nameserver " NAME_SERVER "\n"
+
+// Starts the monitor of this process and its future children. It logs to monitor.log in TMPDIR. Call it in new
+// namespaces, with the capabilities that they give.
+void monitor_start(void);
+
+// confinement.c
+
+// The arguments are a private folder, the folders that the command may change, `--`, and the command. The private
+// folder has the file `hosts`, which replaces /etc/hosts. If it has the folder `changes`, the command gets a private
+// /tmp.
+_Noreturn void confinement_run(char *const arguments[]);
 
 // enclosure.c
 

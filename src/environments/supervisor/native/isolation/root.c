@@ -91,8 +91,7 @@ static void mount_overlay(void) {
   chmod("work/work", S_IRWXU);
 }
 
-// Creates a file or a directory with its parents, unless it exists. A failure shows when the path is used.
-static void create_path(const char *path, bool is_directory) {
+void root_create_path(const char *path, bool is_directory) {
   char parent[PATH_MAX];
   for (const char *end = strchr(path + 1, '/'); end != NULL; end = strchr(end + 1, '/')) {
     snprintf(parent, sizeof parent, "%.*s", (int)(end - path), path);
@@ -107,12 +106,12 @@ static void create_path(const char *path, bool is_directory) {
 static bool bind_path(const char *source, const char *target) {
   struct stat status;
   if (stat(source, &status) != 0) return false;
-  create_path(target, S_ISDIR(status.st_mode));
+  root_create_path(target, S_ISDIR(status.st_mode));
   return mount(source, target, NULL, MS_BIND | MS_REC, NULL) == 0;
 }
 
 static bool mount_memory(const char *target) {
-  create_path(target, true);
+  root_create_path(target, true);
   return mount("tmpfs", target, "tmpfs", 0, SERVER_MOUNT_OPTIONS) == 0;
 }
 
@@ -152,7 +151,7 @@ static void mount_pid1(void) {
   // This fails if /proc hides the processes of other users.
   has_pid1 = mount_memory("/proc/1");
   if (!has_pid1) return;
-  create_path("/proc/1/fd", true);
+  root_create_path("/proc/1/fd", true);
   for (int stream = STDOUT_FILENO; stream < STREAM_COUNT; stream++) {
     char target[64];
     snprintf(target, sizeof target, "/proc/%d/fd/%d", getpid(), streams_output_pipe(stream));
@@ -180,7 +179,7 @@ void root_enter(void) {
   if (chroot("root") != 0 || chdir("/") != 0) fail("chroot");
   for (size_t i = 0; i < mount_count; i++)
     if (!attach(&mounts[i])) unsupported("%.300s could not be mounted (%s)", mounts[i].target, strerror(errno));
-  create_path(working_directory, true);
+  root_create_path(working_directory, true);
   mount_pid1();
   if (is_read_only && !make_read_only("/")) fail("mount");
 }

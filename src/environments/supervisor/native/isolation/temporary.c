@@ -23,6 +23,8 @@
 static int parent = -1;
 static char saved_name[NAME_MAX + 1];
 static bool is_mounted;
+// A descriptor of the machine's /tmp.
+static int machine_folder = -1;
 
 static void move(const char *from, const char *to) {
   pid_t pid = fork();
@@ -35,13 +37,29 @@ void temporary_prepare(const char *directory) {
   snprintf(saved_name, sizeof saved_name, "./%s.tmp", basename(directory));
 }
 
+bool temporary_overlay(const char *changes, const char *work) {
+  char options[256];
+  snprintf(options, sizeof options, "userxattr,lowerdir=/tmp,upperdir=%s,workdir=%s", changes, work);
+  machine_folder = open("/tmp", O_PATH | O_CLOEXEC);
+  mkdir(work, S_IRWXU);
+  is_mounted = chmod(changes, S_ISVTX | ACCESSPERMS) == 0 && mount("overlay", "/tmp", "overlay", 0, options) == 0;
+  return is_mounted;
+}
+
 void temporary_mount(void) {
   if (faccessat(parent, saved_name, F_OK, 0) == 0) move(saved_name, CHANGES);
   mkdir(CHANGES, S_IRWXU);
-  mkdir(WORK, S_IRWXU);
-  is_mounted =
-      chmod(CHANGES, S_ISVTX | ACCESSPERMS) == 0 &&
-      mount("overlay", "/tmp", "overlay", 0, "userxattr,lowerdir=/tmp,upperdir=" CHANGES ",workdir=" WORK) == 0;
+  temporary_overlay(CHANGES, WORK);
+}
+
+bool temporary_is_from_machine(const char *path) {
+  struct stat own;
+  struct stat original;
+  if (!is_mounted || strncmp(path, "/tmp/", strlen("/tmp/")) != 0 || stat(path, &own) != 0 ||
+      fstatat(machine_folder, path + strlen("/tmp/"), &original, 0) != 0)
+    return false;
+  // A file that is shown through the overlay has the times of the original, but another device.
+  return own.st_dev != original.st_dev && memcmp(&own.st_ctim, &original.st_ctim, sizeof own.st_ctim) == 0;
 }
 
 bool temporary_is_private(void) { return is_mounted; }

@@ -25,13 +25,11 @@ enum {
   ID_OFFSET = 1000000,
   ALL_USERS = 1,
   ALL_GROUPS = 2,
-  // Headers older than Linux 5.12 lack SYS_mount_setattr and AT_RECURSIVE.
-  MOUNT_SETATTR = 442,
-  RECURSIVE = 0x8000,
 };
 
 // A mask of ALL_USERS and ALL_GROUPS.
 static int mapped;
+static bool keeps_ids;
 static uint32_t further_capabilities;
 static struct {
   bool is_set;
@@ -44,6 +42,8 @@ void users_choose_ids(uid_t user, gid_t group) {
   chosen.user = user;
   chosen.group = group;
 }
+
+void users_keep_ids(void) { keeps_ids = true; }
 
 void users_keep_capabilities(uint32_t mask) { further_capabilities = mask; }
 
@@ -70,19 +70,23 @@ static void add_range(Buffer *map, uint64_t inside, uint64_t first, uint64_t end
 // Writes an id map that contains `own`. If `outer`, the parent namespace's map, is not null, its other ids are added.
 static bool write_map(int process, const char *name, uint64_t own, FILE *outer) {
   static Buffer map;
+  const uint64_t offset = keeps_ids ? 0 : ID_OFFSET;
   map.length = 0;
   add_range(&map, inner_id(name, own), own, own + 1);
   for (uint64_t first = 0, count = 0; outer != NULL && fscanf(outer, "%lu %*u %lu", &first, &count) == 2;) {
-    uint64_t end = MIN(first + count, UINT32_MAX - ID_OFFSET);
-    add_range(&map, first + ID_OFFSET, first, MIN(end, own));
+    uint64_t end = MIN(first + count, UINT32_MAX - offset);
+    add_range(&map, first + offset, first, MIN(end, own));
     first = MAX(first, own + 1);
-    add_range(&map, first + ID_OFFSET, first, end);
+    add_range(&map, first + offset, first, end);
   }
   return write_file(process, name, (const char *)map.bytes, map.length);
 }
 
+// A process may map its own group only after this call.
+static bool deny_setgroups(int process) { return write_file(process, "setgroups", "deny", strlen("deny")); }
+
 static bool create_namespace(int process) {
-  return unshare(CLONE_NEWUSER | CLONE_NEWNS) == 0 && write_file(process, "setgroups", "deny", strlen("deny"));
+  return unshare(CLONE_NEWUSER | CLONE_NEWNS) == 0 && (keeps_ids || deny_setgroups(process));
 }
 
 // Only a process in the parent namespace may map more than one id, so a child writes the maps. Without CAP_SETUID and
@@ -112,18 +116,12 @@ bool users_enter_namespace(void) {
   int process = open("/proc/self", O_PATH | O_CLOEXEC);
   bool entered = (user == 0 ? unshare_as_root(process) : create_namespace(process)) &&
                  (mapped & ALL_USERS || write_map(process, "uid_map", user, NULL)) &&
-                 (mapped & ALL_GROUPS || write_map(process, "gid_map", group, NULL));
+                 (mapped & ALL_GROUPS || (deny_setgroups(process) && write_map(process, "gid_map", group, NULL)));
   if (process >= 0) close(process);
   return entered;
 }
 
 bool users_are_all_mapped(void) { return mapped == (ALL_USERS | ALL_GROUPS); }
-
-// These two flags of mount(2) have the same values as the attributes of mount_setattr(2).
-bool mounts_restrict_all(uint64_t flags) {
-  const uint64_t attributes[4] = {flags};
-  return syscall(MOUNT_SETATTR, AT_FDCWD, "/", RECURSIVE, attributes, sizeof attributes) == 0;
-}
 
 bool users_drop_capabilities(void) {
   if (geteuid() == 0) return true;

@@ -59,6 +59,11 @@ bool local_may_reach(const Thread *thread, Address address, socklen_t length) {
   for (size_t i = 0; i < bound_files.length / sizeof file; i++)
     if (bound[i].device == file.device && bound[i].inode == file.inode) return true;
   if (file.is_shared) report_refusal("a connection to another service's Unix socket");
+  struct sockaddr_un name = {0};
+  char path[PATH_MAX];
+  if (directory_is_confined() && !root_is_enabled() && memory_read(thread, address, &name, length) &&
+      outside_find_socket(thread->tid, &name, path))
+    report_blocked(BLOCKED_CONNECTION, path);
   return false;
 }
 

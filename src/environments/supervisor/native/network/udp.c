@@ -134,6 +134,10 @@ long udp_send(const Thread *thread, Descriptor descriptor, const Message *messag
   if (message->flags & MSG_MORE) report_refusal("MSG_MORE on a UDP socket");
   if (!vector_gather(thread, &message->vector, 0, payload, datagram.length)) return -EFAULT;
   sockets_count_output(datagram.length);
+  char host[NAME_MAX + 1];
+  if (directory_is_confined() && datagram.to.port == DNS_PORT &&
+      outside_find_host((const unsigned char *)payload, datagram.length, host))
+    report_blocked(BLOCKED_LOOKUP, host);
   if (!ip_is_own(datagram.to.ip))
     report(EVENT_DATAGRAM, datagram, payload);
   else if (!deliver(datagram, payload))

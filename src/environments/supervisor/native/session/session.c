@@ -78,6 +78,9 @@ static void handle(const Event *event) {
   case EVENT_ASSERTIONS:
     assertions_enable();
     break;
+  case EVENT_BLOCKED:
+    directory_confine();
+    break;
   case EVENT_ROOT:
     root_enable(copy_text(event), event->number != 0);
     break;

@@ -349,10 +349,17 @@ static void dispatch(Thread *thread, unsigned long number) {
     call_return(thread, -call->error);
 }
 
+static void report_outside_write(const Thread *thread, unsigned long number) {
+  const uint64_t arguments[] = {argument(thread, 0), argument(thread, 1), argument(thread, 2)};
+  char path[PATH_MAX];
+  if (outside_find_write(thread->tid, (long)number, arguments, path)) report_blocked(BLOCKED_WRITE, path);
+}
+
 void syscalls_handle(Thread *thread) {
   unsigned long number = call_number(thread);
   registers_check_native(thread);
   thread->error = 0;
+  if (directory_is_confined() && !root_is_enabled()) report_outside_write(thread, number);
   dispatch(thread, number);
   remember_if_declined(number, thread->error);
 }

@@ -1,0 +1,52 @@
+/**
+ * Cuts a container off from everything outside its run, with iptables rules for outgoing packets. They also stop the
+ * connections that are already open.
+ *
+ * Docker's `internal` networks are no alternative. That setting cannot change after the start, and a project may
+ * download packages while it starts. With older engines, such a network also still reaches this machine.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { runTool } from '../../real/run-tool.ts';
+
+export interface OwnNetwork {
+  /** The run's subnet, in CIDR notation. */
+  readonly subnet: string;
+  /** The address of the engine's host in that subnet. */
+  readonly gateway: string;
+  readonly clientPorts: readonly number[];
+}
+
+/** The match `hashlimit` is used only because it keeps a table of the destinations that it has seen. */
+const table = 'harness';
+const remember = `-m hashlimit --hashlimit-name ${table} --hashlimit-mode dstip,dstport --hashlimit-upto 1/day --hashlimit-htable-expire 2000000000`;
+
+export async function cutOff(flavour: string, { subnet, gateway, clientPorts }: OwnNetwork): Promise<void> {
+  const restore = (lines: readonly string[]): Promise<string> =>
+    runTool(`${flavour}-restore`, ['--noflush', '--wait'], `*filter\n${lines.join('\n')}\nCOMMIT\n`);
+  const rules = [
+    '-o lo -j RETURN',
+    // The client's connections come through a published port or from the gateway, and must get their replies.
+    ...clientPorts.map((port) => `-p tcp --sport ${port} -j RETURN`),
+    `-d ${gateway} -p tcp ! --sport 32768:60999 -j RETURN`,
+    // The engine's name server forwards lookups. If they succeed, a blocked connection shows its address.
+    '-p udp --dport 53 -j RETURN',
+    `-d ${gateway} -j BLOCKED`,
+    `! -d ${subnet} -j BLOCKED`,
+  ];
+  await restore([
+    ':BLOCKED - [0:0]',
+    '-A BLOCKED -p tcp -j REJECT --reject-with tcp-reset',
+    '-A BLOCKED -j REJECT',
+    ...rules.map((rule) => `-A OUTPUT ${rule}`),
+  ]);
+  // Remember new connections and those that send data, but not one that only closes. A kernel may lack this match.
+  await restore(['SYN', 'PSH'].map((flag) => `-I BLOCKED -p tcp --tcp-flags ${flag} ${flag} ${remember}`)).catch(
+    () => null,
+  );
+}
+
+/** Returns the `host:port` of each TCP connection that the rules have stopped. */
+export function listBlocked(): readonly string[] {
+  const path = `/proc/net/ipt_hashlimit/${table}`;
+  return existsSync(path) ? (readFileSync(path, 'utf8').match(/(?<=->)\S+/g) ?? []) : [];
+}
