@@ -8,6 +8,7 @@ import { nodeNames } from '../../src/core/ids.ts';
 import { NamespaceNetwork, whyNoNamespaces } from '../../src/environments/local/namespace-network.ts';
 import { needs } from '../../src/environments/testing/needs.ts';
 import { startRedis } from '../fixtures/outside-redis.ts';
+import { createOutside } from '../fixtures/outside.ts';
 import { lists, testCommands } from '../integration/own-commands.ts';
 import { TempProject } from '../integration/temp-project.ts';
 import { copyExample } from './compose-example.ts';
@@ -73,7 +74,7 @@ describe('the workload commands', needs(whyNoEngine), () => {
     });
   });
 
-  it('does not restart a service that it has cut off from other hosts', needs(whyNoNamespaces()), async () => {
+  it('keeps a service cut off from other hosts when its policy restarts it', needs(whyNoNamespaces()), async () => {
     await using outside = await startOutside();
     using project = await copyExample('redis-sentinel');
     const image = '${REDIS_IMAGE}';
@@ -94,21 +95,27 @@ describe('the workload commands', needs(whyNoEngine), () => {
       },
       relay: { image, entrypoint: ['sh', '-c', relay], restart: 'always' },
     };
-    const { code, out } = await testProject(project, services, 'db:6379,seed:job');
+    const { code, out, err } = await testProject(project, services, 'db:6379,seed:job');
     expect(await outside.send('get', 'starts')).toBe('1');
-    expect([code, out]).toEqual([2, expect.stringContaining('relay could not be started')]);
+    expect([code, out + err]).toEqual([0, expect.stringContaining(`${outside.host}:${outside.port} by relay`)]);
   });
 
-  it('refuses a Compose project that forwards to a server with data', needs(whyNoNamespaces()), async () => {
+  it('blocks a Compose project that forwards to a server outside, even to an empty one', needs(whyNoNamespaces()), async () => {
     await using outside = await startOutside();
-    await outside.send('set', 'customer', 'ada');
     using project = await copyExample('kv');
     const forward = `net.createServer((near) => stream.pipeline(near, net.connect(${outside.port}, '${outside.host}'), near, () => {})).listen(6379)`;
     const services = { db: { image: '${NODE_IMAGE}', entrypoint: ['node', '-e', forward] } };
-    const refusal = { code: 254, err: expect.stringContaining('already has data (keys in database 0)') };
+    const refusal = { code: 254, err: expect.stringContaining(`blocked a connection to ${outside.host}:${outside.port}`) };
     expect(await testProject(project, services, 'db:6379')).toMatchObject(refusal);
     expect(await testProject(project, { ...services, other: services.db })).toMatchObject(refusal);
-    expect(await outside.send('keys', '*')).toBe('customer');
+    expect(await outside.send('keys', '*')).toBe('');
+  });
+
+  it('refuses a read-only mount that contains a socket', async () => {
+    const outside = await createOutside();
+    using project = await copyExample('redis-sentinel');
+    const services = { db: { image: '${REDIS_IMAGE}', entrypoint: ['redis-server'], volumes: [`${outside.folder}:/host:ro`] } };
+    expect(await testProject(project, services, 'db:6379')).toMatchObject({ code: 254, err: expect.stringContaining(outside.socket) });
   });
 
   it('refuses a client that ignores its address, even if it connects only when it is called', async () => {
@@ -131,8 +138,8 @@ describe('the workload commands', needs(whyNoEngine), () => {
     const flags = 'test --compose compose.yaml --client ./own.mjs --services proxy:8080 --env docker --seed 1';
     expect(await project.harness(...flags.split(' '))).toMatchObject({
       code: 254,
-      err: expect.stringContaining('which is not part of the test'),
+      err: expect.stringContaining(`blocked a connection to ${url.slice('http://'.length)} by the client`),
     });
-    expect(requests).not.toContain('/flush');
+    expect(requests).toEqual([]);
   });
 });

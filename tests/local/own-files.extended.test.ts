@@ -5,7 +5,6 @@ import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { ApiProject } from '../integration/api-project.ts';
 import { testCommands } from '../integration/own-commands.ts';
-import { startRedis } from '../fixtures/outside-redis.ts';
 
 const local = '--env local --seed 1 --nemesis stop --nemesis-interval 0.5 --recovery-time 5';
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
@@ -27,24 +26,7 @@ const offline = (commands: string): string => `redis-server --appendonly yes --p
   for try in $(seq 100); do redis-cli -s sock dbsize 2>&1 | grep -qx '[0-9]*' && break; sleep 0.1; done
   printf '${commands}\nSHUTDOWN\n' | redis-cli -s sock; wait; ${serve}`;
 
-const forward = (port: number): string =>
-  `exec ${process.execPath} -e 'net.createServer((near) => stream.pipeline(near, net.connect(${port}, "127.0.0.1"), near, () => {})).listen(process.argv[2], process.argv[1])' $1 $2`;
-
 describe('Redis', () => {
-  it('behind a forwarding node is refused if any database has data, unless that is declared disposable', async () => {
-    await using outside = await startRedis('127.0.0.1');
-    await outside.send('-n', '3', 'set', 'customer', 'ada');
-    using project = new ApiProject({ 'store.mjs': defineRedis(forward(outside.port)), 'a.redis': 'FLUSHALL\nSET a 1' });
-    const flags = `test --system ./store.mjs --workload commands ${local} --set file=a.redis,rounds=1`.split(' ');
-    expect(await project.harness(...flags)).toMatchObject({
-      code: 254,
-      err: expect.stringContaining('keys in database 3'),
-    });
-    expect(await outside.send('-n', '3', 'get', 'customer')).toBe('ada');
-    expect((await execa('grep', ['-rlw', 'ada', project.path('store')], { reject: false })).stdout).toBe('');
-    expect((await project.harness(...flags, '--set', 'disposable=true')).code).toBe(0);
-  });
-
   it("that seeds its own folder is tested, and the user's configuration file stays as it is", async () => {
     const settings = 'appendfsync always\n';
     const script = offline('SET seed 1').replace('exec redis-server', 'exec redis-server $PROJECT/redis.conf');
@@ -57,14 +39,6 @@ describe('Redis', () => {
     );
     expect([code, out]).toEqual([0, expect.stringContaining('CONFIG SET (')]);
     expect(readFileSync(project.path('redis.conf'), 'utf8')).toBe(settings);
-  });
-
-  it("is refused if its folder links to a user's data", async () => {
-    using project = new ApiProject();
-    const script = `mkdir ${project.path('mine')} && ln -s ${project.path('mine')} appendonlydir; ${offline('SET customer ada')}`;
-    await writeFile(project.path('store.mjs'), defineRedis(script));
-    const { code, err } = await project.harness(...`test --system ./store.mjs --workload commands ${local}`.split(' '));
-    expect([code, err]).toEqual([254, expect.stringContaining('already has data')]);
   });
 
   const file = `SET session ada EX 3600\nSET lock 1 EX 2\nCOPY session copy DB 1
