@@ -25,12 +25,16 @@ jobs:
       - run: npm ci
       - run: >-
           npx --no -- harness explore --system raft --nemesis all --for 1h --seed ${{ github.run_number }}000000
-          --shard ${{ matrix.shard }}/${{ strategy.job-total }} --keep-going --store shards/${{ matrix.shard }}
+          --shard ${{ matrix.shard }}/${{ strategy.job-total }} --keep-going --keep-data never
+          --store shards/${{ matrix.shard }}
       - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: shard-${{ matrix.shard }}
-          path: shards
+          # The nodes' data folders may contain secrets.
+          path: |
+            shards
+            !shards/**/nodes/*/data
 
   merge:
     needs: explore

@@ -41,7 +41,7 @@ jobs:
           if [ -n "$(find failures -name '*.json' 2>/dev/null)" ]; then
             npx --no -- harness replay failures --keep-data never
           fi
-      # Exclude symlinks, which would be uploaded as copies.
+      # Exclude symlinks, which would be uploaded as copies, and the nodes' data folders, which may contain secrets.
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
@@ -50,6 +50,7 @@ jobs:
             store
             !store/latest
             !store/*/latest
+            !store/**/nodes/*/data
           retention-days: 7
 
   nightly:
@@ -71,7 +72,6 @@ jobs:
           key: harness-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: harness-
       # Without --seed, each night searches new seeds.
-      # Remove --keep-data to upload the data files of failed runs too, which can take hundreds of MB each.
       - name: Search in simulation
         run: >-
           npx --no -- harness explore --nemesis "$FAULTS" --for "$SEARCH_TIME"
@@ -101,4 +101,5 @@ jobs:
             store
             !store/latest
             !store/*/latest
+            !store/**/nodes/*/data
           retention-days: 30

@@ -28,6 +28,9 @@
     when: always
     paths:
       - store
+    # The nodes' data folders may contain secrets.
+    exclude:
+      - store/**/nodes/*/data/**/*
     reports:
       junit: store/junit-*.xml
     expire_in: 30 days
@@ -56,7 +59,6 @@ harness-nightly:
     # Each command also runs after a failed one, so that one bug does not hide another.
     - status=0
     # Without --seed, each night searches new seeds.
-    # Remove --keep-data to upload the data files of failed runs too, which can take hundreds of MB each.
     - >-
       npx --no -- harness explore --nemesis "$FAULTS" --for "$SEARCH_TIME"
       --keep-data never --failures failures --past-results harness-history

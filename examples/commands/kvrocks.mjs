@@ -19,16 +19,11 @@ export default defineStore({
   },
   nodeCount: 1,
   ports: { client: 6666 },
-  files: ({ folder, client }) => ({
-    'kvrocks.conf': [
-      `bind ${client.split(':')[0]}`,
-      `port ${client.split(':')[1]}`,
-      `dir ${folder}`,
-      'log-dir stdout',
-      'workers 2',
-      'rocksdb.write_options.sync yes\n',
-    ].join('\n'),
-  }),
-  command: ({ folder }) => ['kvrocks', '-c', `${folder}/kvrocks.conf`],
+  // The script of a bug report can repeat a command with flags, but not one that needs a configuration file.
+  command: ({ folder, client }) => {
+    const [bind, port] = client.split(':');
+    const settings = { bind, port, dir: folder, 'log-dir': 'stdout', workers: '2', 'rocksdb.write_options.sync': 'yes' };
+    return ['kvrocks', ...Object.entries(settings).flatMap(([name, value]) => [`--${name}`, value])];
+  },
   admin: { compact },
 });

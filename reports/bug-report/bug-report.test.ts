@@ -8,6 +8,7 @@ import { describeStrace } from './strace-recipe.ts';
 // Other test files in this thread may have added secrets.
 vi.resetModules();
 const { formatBugReport } = await import('./bug-report.ts');
+const { addMaskedValues } = await import('../../src/core/published-secrets.ts');
 afterAll(() => void vi.resetModules());
 
 const node = nodeId('n1');
@@ -101,14 +102,13 @@ const facts: DiskBugFacts = {
       folder: '/tmp/data/n1',
       command: ['db', '--motd=$(id)', '--password', 'hunter2'],
       environment: { API_TOKEN: 'hunter2' },
-      files: { 'db.conf': 'secret = "hunter2"\n```\n' },
+      fileNames: ['db.conf'],
     },
   ],
   binaries: [],
   operations: [write(99, 'k1'), write(210, 'k2', 'disk full'), write(220, 'k3')],
   logs: [log('cannot save'), log('starting', 'fatal: bad index')],
-  sources: { 'admin.compact': "(client) => client.send('COMPACT')" },
-  passwords: [],
+  definingFiles: ['db.mjs'],
 };
 
 it('reports a node that does not start again, keeps all text literal, and hides credentials', () => {
@@ -116,16 +116,15 @@ it('reports a node that does not start again, keeps all text literal, and hides 
 });
 
 it("masks the store's password wherever the report quotes it", () => {
+  addMaskedValues([['sunshine', '[redacted]']]);
   const report = formatBugReport({
     ...facts,
-    starts: [{ node, folder: '/tmp/data/n1', command: ['db', '-wsunshine'], files: { conf: 'login sunshine' } }],
+    starts: [{ node, folder: '/tmp/data/n1', command: ['db', '-w', 'sunshine'] }],
     operations: [write(210, 'k2', 'denied sunshine')],
     logs: [log('cannot save'), log('fatal: cannot bind with sunshine')],
-    sources: { client: "() => bind('admin', 'sunshine')" },
-    passwords: ['sunshine'],
   });
   expect(report).not.toContain('sunshine');
-  expect(report.match(/\[redacted\]/g)).toHaveLength(5);
+  expect(report.match(/\[redacted\]/g)).toHaveLength(3);
 });
 
 describe('the strace recipe', () => {

@@ -3,7 +3,6 @@
  * files.
  */
 import type { Reaction } from '../../src/core/observed/fault-effects.ts';
-import { basename } from 'node:path';
 import { type Operation, effectsOf } from 'knossos-ts';
 import { codeBlock, codeSpan, escapeMarkdown } from '../rows/markdown.ts';
 import { formatRequest, requestCaveat } from '../request-lines.ts';
@@ -14,8 +13,7 @@ import { groupBy } from '../../src/core/group-by.ts';
 import { isErrorLine } from '../../src/core/logs/log-message.ts';
 import type { MessageEffect } from '../../src/core/observed/messages.ts';
 import { formatExactTime } from '../../src/core/time-format.ts';
-import { hidePasswords } from '../../src/report/passwords.ts';
-import { hideSecrets } from '../../src/report/private-text.ts';
+import { hideKnownSecrets, hideSecrets } from '../../src/report/private-text.ts';
 import type { FaultReport } from '../../src/report/run-report.ts';
 import { quoteLiteral } from '../../src/core/shell-quote.ts';
 import type {
@@ -27,6 +25,7 @@ import type {
   NodeStart,
   TimedCall,
 } from '../../src/report/bug-facts.ts';
+import { describeAttachments } from './attachments.ts';
 import { describeStrace } from './strace-recipe.ts';
 
 /** The name of the report in the folder of its run. */
@@ -99,7 +98,7 @@ function formatNetworkReport(facts: NetworkBugFacts): string {
     ...describeStarts(facts),
     `These are the calls of the test's clients (\`process N\`), and the messages of the services without their data. \`←\` marks the reply to a request. ${requestCaveat}`,
     codeBlock(
-      formatRequest(request, limits.minFolded).map((line) => hidePasswords(line, facts.passwords)),
+      formatRequest(request, limits.minFolded).map(hideKnownSecrets),
       'text',
     ),
     ...Array.from(
@@ -107,7 +106,7 @@ function formatNetworkReport(facts: NetworkBugFacts): string {
       (effect) => `To inject the fault by hand, put a TCP proxy between the two hosts, and ${recipes[effect]}.`,
     ),
     ...describeLogs(facts),
-    ...describeSources(facts),
+    ...describeAttachments(facts),
   ].join('\n\n')}\n`;
 }
 
@@ -139,37 +138,29 @@ function formatDiskReport(facts: DiskBugFacts): string {
     '## Steps',
     ...describeStarts(facts),
     describeWorkload(facts),
-    textBlock(facts, listSteps(facts)),
+    textBlock(listSteps(facts)),
     '## The disk call',
     `The calls of ${hit.node} that change the disk, around the fault, with paths in its ${facts.starts.some(({ folder }) => folder === '') ? 'container' : 'data folder'}:`,
-    textBlock(
-      facts,
-      around.map((call) => `${formatExactTime(call.at)}  ${describeCall(call)}`),
+    textBlock(around.map((call) => `${formatExactTime(call.at)}  ${describeCall(call)}`),
     ),
-    ...(frames.length === 0 ? [] : ['The stack of the call, innermost first:', textBlock(facts, frames)]),
+    ...(frames.length === 0 ? [] : ['The stack of the call, innermost first:', textBlock(frames)]),
     ...describeLogs(facts),
     '## Injecting the fault with strace',
     ...describeStrace(facts),
-    ...describeSources(facts),
+    ...describeAttachments(facts),
   ].join('\n\n')}\n`;
 }
 
-const hide = ({ passwords }: CaseFacts, text: string): string => hideSecrets(hidePasswords(text, passwords));
-
-const textBlock = (facts: CaseFacts, lines: readonly string[]): string =>
+const textBlock = (lines: readonly string[]): string =>
   codeBlock(
-    lines.map((line) => clip(hide(facts, line).replaceAll('\t', '  '), limits.width)),
+    lines.map((line) => clip(hideSecrets(line).replaceAll('\t', '  '), limits.width)),
     'text',
   );
-
-const sourceBlock = (facts: CaseFacts, text: string, language = ''): string =>
-  codeBlock(hide(facts, text).replaceAll('\t', '  ').trimEnd().split(/\r?\n/), language);
 
 function describeResult({
   report,
   claims,
   survivesPowerLoss,
-  passwords,
 }: CaseFacts): Record<'title' | 'seen' | 'expected', string> {
   const {
     outcome,
@@ -177,7 +168,7 @@ function describeResult({
     refusedToStart = [],
     faults,
   } = report;
-  const quote = (text: string): string => escapeMarkdown(hidePasswords(text, passwords));
+  const quote = (text: string): string => escapeMarkdown(hideKnownSecrets(text));
   const guarantee = `The test assumes ${claims.length === 0 ? '' : `the guarantee ${claims.map(codeSpan).join(' and ')}, and `}that acknowledged writes survive ${survivesPowerLoss ? 'a power loss' : 'a kill'}.`;
   if (outcome.exitCode === 1) {
     const lost = incident?.lostWrites?.count ?? 0;
@@ -186,7 +177,7 @@ function describeResult({
     const [sentence = ''] = (incident?.summary ?? outcome.headline).split('\n');
     return {
       title: escapeMarkdown(incident?.anomaly ?? 'failure'),
-      seen: formatNames(hidePasswords(sentence, passwords)) + extent,
+      seen: formatNames(hideKnownSecrets(sentence)) + extent,
       expected: guarantee,
     };
   }
@@ -236,6 +227,7 @@ function formatStart({
   if (service !== undefined) return [`# ${node} is the service ${service} of the Compose project.`];
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
   const words = [...(variables.length === 0 ? [] : ['env', ...variables]), ...command.map(String)]
+    .map(hideKnownSecrets)
     .map(quoteLiteral)
     .join(' ');
   if (image !== undefined) return [`# ${node}, in a container of ${image}, with a volume at /data`, words];
@@ -243,7 +235,7 @@ function formatStart({
 }
 
 function describeStarts(facts: CaseFacts): readonly string[] {
-  const { starts, isProgram, isPrepared, sources } = facts;
+  const { starts, isProgram, isPrepared } = facts;
   const how = starts.some(({ service }) => service !== undefined)
     ? 'the Compose project with empty volumes'
     : 'each node in a shell of its own, with an empty data folder';
@@ -251,22 +243,9 @@ function describeStarts(facts: CaseFacts): readonly string[] {
     ? ' Once the nodes are set up, stop them with SIGTERM, and start them again. The test did that only to reuse the installation.'
     : '';
   const protocol = isProgram ? " Each node speaks Maelstrom's protocol on its standard input and output." : '';
-  const scripts = Object.keys(sources).filter((name) =>
-    starts.some(({ command }) => command.some((word) => basename(word) === name)),
-  );
-  const save =
-    scripts.length === 0
-      ? ''
-      : ` Save ${scripts.map(codeSpan).join(' and ')} from the end of this report, and adjust the path.`;
   return [
-    `Start ${how}.${again}${save} The run itself had other folders and addresses, on a private network.${protocol}`,
-    sourceBlock(facts, starts.flatMap(formatStart).join('\n'), 'sh'),
-    ...starts.flatMap(({ folder, node, files = {} }) =>
-      Object.entries(files).flatMap(([path, text]) => [
-        `Before that, ${node} needs ${codeSpan(`${folder || '/data'}/${path}`)}:`,
-        sourceBlock(facts, text),
-      ]),
-    ),
+    `Start ${how}.${again} The run itself had other folders and addresses, on a private network.${protocol}`,
+    codeBlock(hideSecrets(starts.flatMap(formatStart).join('\n')).replaceAll('\t', '  ').split(/\r?\n/), 'sh'),
   ];
 }
 
@@ -279,7 +258,7 @@ const isWrite = (one: Operation): boolean => !effectsOf(one).readOnly;
 const hasFewWrites = (operations: readonly Operation[]): boolean =>
   operations.filter(isWrite).length <= limits.allWrites;
 
-function describeWorkload({ operations, hit, report: { plan }, sources }: CaseFacts): string {
+function describeWorkload({ operations, hit, report: { plan } }: CaseFacts): string {
   const before = operations.filter(({ invokedAt }) => invokedAt <= hit.at);
   const keys = new Set(before.flatMap(({ key }) => (key === null ? [] : JSON.stringify(key)))).size;
   const bytes = Number(plan.workloadOptions['value-bytes'] ?? 0);
@@ -289,7 +268,6 @@ function describeWorkload({ operations, hit, report: { plan }, sources }: CaseFa
     `and ${countCalls(operations.slice(before.length))} after it.`,
     ...(bytes > 0 ? [`Each written number was padded to a string of ${formatCount(bytes)} digits.`] : []),
     ...(large > 0 ? [`The multiples of three had ${formatCount(large)} digits instead.`] : []),
-    ...(Object.keys(sources).length > 0 ? ['The code of the test is at the end.'] : []),
     hasFewWrites(operations) ? 'These are all writes, and the other main events:' : 'These are the main events:',
   ].join(' ');
 }
@@ -416,31 +394,7 @@ function describeLogs(facts: CaseFacts): readonly string[] {
   ] as const;
   const node = report.refusedToStart?.[0] ?? hit.node;
   const shown = excerpts.flatMap(([when, lines]) =>
-    lines.length === 0 ? [] : [`From the log of ${node} ${when}:`, textBlock(facts, lines)],
+    lines.length === 0 ? [] : [`From the log of ${node} ${when}:`, textBlock(lines)],
   );
   return shown.length === 0 ? [] : ['## Log', ...shown];
-}
-
-const maxFunctionLines = 30;
-
-/**
- * Extracts the methods listed in `names` from the source code of a `client` function. Indentation shows where each
- * method ends.
- */
-function excerptClient(code: string, names: ReadonlySet<string>): string {
-  const members = [...code.matchAll(/^([ \t]+)(?:async )?(\w+)[(:].*(?:\n\1[\s)}].*)*/gm)];
-  return members.flatMap(([text, , name = '']) => (names.has(name) ? text : [])).join('\n');
-}
-
-function describeSources(facts: CaseFacts): readonly string[] {
-  const { sources, operations, isProgram } = facts;
-  const called = new Set(operations.map(({ f }) => f));
-  const blocks = Object.entries(sources).flatMap(([name, code]) => {
-    const excerpt = name === 'client' && code.split('\n').length > maxFunctionLines ? excerptClient(code, called) : '';
-    return [`${codeSpan(name)}${excerpt === '' ? '' : ', in part'}:`, sourceBlock(facts, excerpt || code)];
-  });
-  const about = isProgram
-    ? 'This is the program under test.'
-    : 'This code shows what was sent; you need not run it. `client` makes the calls of the clients, `admin` has the admin functions, and any `setup` ran once after the first start.';
-  return blocks.length === 0 ? [] : ['## The code of the test', about, ...blocks];
 }

@@ -1,6 +1,11 @@
-import { expect, test } from 'vitest';
-import type { CommandSteps, NodeSetup, StoreSetup } from '../../src/core/command-steps.ts';
-import { formatCommandReport } from './command-report.ts';
+import { afterAll, expect, test, vi } from 'vitest';
+import type { CommandSteps, ReportedStart, StoreSetup } from '../../src/core/command-steps.ts';
+
+// The secrets are global, so this file has its own copy of the modules.
+vi.resetModules();
+const { formatCommandReport } = await import('./command-report.ts');
+(await import('../../src/core/published-secrets.ts')).addMaskedValues([['sunshine', '[redacted]']]);
+afterAll(() => void vi.resetModules());
 
 type Run = Parameters<typeof formatCommandReport>[0];
 
@@ -13,34 +18,32 @@ const run = {
   findings: [],
 } as unknown as Run;
 
-const start = (node: string, more: Partial<NodeSetup> = {}): NodeSetup => ({
+const start = (node: string, more: Partial<ReportedStart> = {}): ReportedStart => ({
   node,
   folder: `/tmp/data/${node}`,
   client: '127.0.0.1:7701',
   command: ['sh', '-c', `cd /tmp/data/${node}\nexec lists`, '$HOME'],
   environment: { PASSWORD: '[redacted]' },
-  files: { conf: 'a\tb\n' },
+  fileNames: ['conf'],
   ...more,
 });
 
-const setupOf = (starts: readonly NodeSetup[], composeFiles: readonly string[] = []): StoreSetup => ({
+const setupOf = (starts: readonly ReportedStart[], composeFiles: readonly string[] = []): StoreSetup => ({
   starts,
-  composeFiles,
-  definition: { 'lists.mjs': 'export default store;' },
-  hasOwnSetup: false,
+  definingFiles: [...composeFiles, 'lists.mjs'],
 });
 
 const lines = ['n1> push a 1', '(stop n1)', '(start n1)', '(take dumps)'];
 const format = (steps: Partial<CommandSteps>, more: Partial<Run> = {}): string =>
-  formatCommandReport({ ...run, ...more }, { lines, ...steps }, (text) => text.replaceAll('sunshine', '[redacted]'));
+  formatCommandReport({ ...run, ...more }, { lines, ...steps });
 
-test('without a script, the report has the start of each node and the code of the test', () => {
+test('without a script, the report has the start of each node and names the files to attach', () => {
   expect(format({ rule: 'replicas', setup: setupOf([start('n1'), start('n2')]) })).toMatchSnapshot();
 });
 
 test('the report of a crash in a Compose project has the end of the log, the files and the images', () => {
   const text = `n1 crashed: boom\nIts log ends with\n    at ${import.meta.filename}:1`;
-  const setup = setupOf([start('n1', { service: 'db', image: 'lists:1' })], ['compose.yaml']);
+  const setup = setupOf([start('n1', { service: 'db', image: 'lists:1', fileNames: [] })], ['compose.yaml']);
   const findings = [{ kind: 'exit', node: 'n1', at: 0, text }];
   expect(format({ setup, script: 'exit 1', scriptJudges: true }, { models: [], findings })).toMatchSnapshot();
 });

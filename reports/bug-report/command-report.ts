@@ -1,21 +1,18 @@
 /** Renders a failure of the workload `commands` as Markdown, for maintainers who do not have harness. */
 import { printableLines } from 'knossos-ts';
 import type { RaceEvidence } from '../../src/core/command-evidence.ts';
-import type { CommandRule, CommandSteps, NodeSetup, StoreSetup } from '../../src/core/command-steps.ts';
+import type { CommandRule, CommandSteps, ReportedStart, StoreSetup } from '../../src/core/command-steps.ts';
 import { traitsOf } from '../../src/core/environment-traits.ts';
-import { joinNames, pluralize } from '../../src/core/format.ts';
-import { groupBy } from '../../src/core/group-by.ts';
+import { pluralize } from '../../src/core/format.ts';
 import { quoteLiteral } from '../../src/core/shell-quote.ts';
 import { exitFindings } from '../../src/report/failure-symptom.ts';
-import { hidePaths, hidePrivateText } from '../../src/report/private-text.ts';
+import { hideKnownSecrets, hidePaths, hidePrivateText } from '../../src/report/private-text.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { describeRate, describeStart, formatOrder, formatStep } from '../race-text.ts';
 import { codeSpan } from '../rows/markdown.ts';
+import { describeAttachments } from './attachments.ts';
 
 type Run = Pick<RunReport, 'plan' | 'versions' | 'outcome' | 'incidents' | 'models' | 'findings' | 'commandEvidence'>;
-
-/** Masks the store's passwords in a text. */
-type Hide = (text: string) => string;
 
 /** Formats a fenced code block. Unlike `codeBlock`, it keeps tabs, because readers save these blocks as files. */
 function block(text: string, language = 'text'): string {
@@ -45,7 +42,7 @@ const scriptOutcomes = {
   none: 'harness has not run this script.',
 };
 
-export function formatCommandReport(run: Run, steps: CommandSteps, hide: Hide = (text) => text): string {
+export function formatCommandReport(run: Run, steps: CommandSteps): string {
   const { plan, versions, incidents } = run;
   const { lines, script, scriptOutcome = 'none', setup } = steps;
   const race = run.commandEvidence?.breach?.race;
@@ -54,10 +51,10 @@ export function formatCommandReport(run: Run, steps: CommandSteps, hide: Hide = 
   return `${[
     `# ${codeSpan(`${store}: ${incidents[0]?.anomaly ?? 'failure'}`)}`,
     `${version === undefined ? 'The store did not report its version.' : `The version is ${codeSpan(version)}.`} The test tool harness observed this failure${traitsOf(plan.environment).simulatesHardware ? ' while running the unmodified programs with a simulated clock, network and disk' : ''}. The cause was not analyzed.`,
-    ...describeResult(run, steps, hide),
+    ...describeResult(run, steps),
     '## Steps',
     `Start ${pluralize(plan.nodes.length, 'node')} without data${setup?.starts[0] === undefined ? '' : ', as the section Setup shows'}. ${race === undefined ? explainSteps(steps) : 'The test called its hook `reset` before each run of the race.'}`,
-    ...(race === undefined ? [block(hidePaths(hide(lines.join('\n'))))] : describeRace(race, hide)),
+    ...(race === undefined ? [block(hidePaths(hideKnownSecrets(lines.join('\n'))))] : describeRace(race)),
     ...(script === undefined
       ? []
       : [
@@ -65,7 +62,7 @@ export function formatCommandReport(run: Run, steps: CommandSteps, hide: Hide = 
           `${steps.scriptJudges === true ? `This script starts ${plan.nodes.length === 1 ? 'a node' : 'nodes'} of its own, takes the steps, and judges the result.` : "The store's definition has written this script."} ${scriptOutcomes[scriptOutcome]}`,
           block(script, 'sh'),
         ]),
-    ...(setup === undefined ? [] : [...describeStarts(setup), ...describeDefinition(setup, script !== undefined)]),
+    ...(setup === undefined ? [] : [...describeStarts(setup), ...describeAttachments(setup)]),
   ].join('\n\n')}\n`;
 }
 
@@ -75,8 +72,8 @@ const tableRow = (cells: readonly string[]): string =>
 const table = (header: readonly string[], rows: readonly (readonly string[])[]): string =>
   [header, header.map(() => '---'), ...rows].map(tableRow).join('\n');
 
-function describeRace(race: RaceEvidence, hide: Hide): readonly string[] {
-  const clean = (text: string): string => hidePaths(hide(text));
+function describeRace(race: RaceEvidence): readonly string[] {
+  const clean = (text: string): string => hidePaths(hideKnownSecrets(text));
   const code = (text: string): string => codeSpan(clean(text));
   const { setup, sessions, steps, orders, data } = race;
   const lanes = steps.map((step) =>
@@ -109,7 +106,6 @@ function describeRace(race: RaceEvidence, hide: Hide): readonly string[] {
 function describeResult(
   { models, findings, incidents, outcome }: Run,
   { rule }: CommandSteps,
-  hide: Hide,
 ): readonly string[] {
   const refutation = models.find(({ valid }) => valid === false)?.refutation;
   // If a node crashed, quote the description of the crash, because it ends with the last lines of the node's log.
@@ -124,7 +120,7 @@ function describeResult(
   return [
     '## Seen',
     ...(seen.length > 0 ? seen : [incidents[0]?.sentence ?? outcome.headline]).map((text) =>
-      block(hidePrivateText(hide(text))),
+      block(hidePrivateText(text)),
     ),
     '## Expected',
     expected.join(' ') || 'The store keeps its data, and keeps serving.',
@@ -151,34 +147,27 @@ function explainSteps({ lines, notation }: CommandSteps): string {
   ].join(' ');
 }
 
-function describeStarts({ starts, composeFiles }: StoreSetup): readonly string[] {
+function describeStarts({ starts }: StoreSetup): readonly string[] {
   if (starts.length === 0) return [];
   if (starts.some(({ service }) => service !== undefined)) {
-    const files = composeFiles.length === 0 ? '' : ` of ${joinNames(composeFiles.map(codeSpan))}`;
     const nodes = starts.map(
       ({ node, service = '', image }) =>
         `- ${node} is the service ${codeSpan(service)}${image === undefined ? '' : `, with the image ${codeSpan(image)}`}.`,
     );
-    return ['## Setup', `Start the Compose project${files} with empty volumes.`, nodes.join('\n')];
+    return ['## Setup', 'Start the Compose project with empty volumes.', nodes.join('\n')];
   }
-  const files = starts.flatMap(({ folder, files: own }) =>
-    Object.entries(own).map(([path, text]) => ({ path: `${folder}/${path}`, text })),
-  );
   const all = JSON.stringify(starts);
   const notes = [
     'Start each node in a shell of its own. The run itself had other folders and addresses.',
-    ...(files.length === 0 ? [] : ['Save the files below first.']),
+    ...(starts.some(({ fileNames }) => fileNames.length > 0) ? ["First put the attached files into each node's folder."] : []),
     ...(all.includes('[redacted]') ? ['Replace `[redacted]` with a secret of your own.'] : []),
+    ...(/\$\{\w+\}/.test(all) ? ['`${NAME}` stands for the value of that environment variable.'] : []),
     ...(all.includes('/path/to/') ? ['Replace `/path/to/` with the place of that file on your machine.'] : []),
   ];
   return [
     '## Setup',
     notes.join(' '),
     ...formatCommands(starts),
-    ...[...groupBy(files, ({ text }) => text)].flatMap(([text, copies]) => [
-      `${joinNames(copies.map(({ path }) => codeSpan(path)))}:`,
-      block(text),
-    ]),
   ];
 }
 
@@ -188,7 +177,7 @@ const folderMark = '@FOLDER@';
  * Formats the nodes' start commands. A multi-line argument, such as a shell script, is shown only once, as a separate
  * file, because the nodes usually share it.
  */
-function formatCommands(starts: readonly NodeSetup[]): readonly string[] {
+function formatCommands(starts: readonly ReportedStart[]): readonly string[] {
   const texts = [
     ...new Set(
       starts.flatMap(({ command, folder }) =>
@@ -202,7 +191,7 @@ function formatCommands(starts: readonly NodeSetup[]): readonly string[] {
     const reader = word.includes(folder) ? `sed s,${folderMark},${folder},g` : 'cat';
     return `"$(${reader} ${nameText(word.replaceAll(folder, folderMark))})"`;
   };
-  const formatStart = ({ node, folder, client, command, environment, image, build }: NodeSetup): string => {
+  const formatStart = ({ node, folder, client, command, environment, image, build }: ReportedStart): string => {
     const variables = Object.entries(environment).map(([name, value]) => quoteLiteral(`${name}=${value}`));
     const words = command.map((word) => formatWord(word, folder));
     const heading = `# ${node} serves clients at ${client}.`;
@@ -222,20 +211,5 @@ function formatCommands(starts: readonly NodeSetup[]): readonly string[] {
   return [
     block(starts.map(formatStart).join('\n\n'), 'sh'),
     ...texts.flatMap((text) => [`${codeSpan(nameText(text))}:`, block(text)]),
-  ];
-}
-
-/**
- * Returns the section that quotes the code with which the test talks to the store. The section is omitted if the report
- * has a shell script that sends the same commands. It is kept if the code has a `setup` function, because the script
- * does not run that.
- */
-function describeDefinition({ definition, hasOwnSetup }: StoreSetup, hasScript: boolean): readonly string[] {
-  const files = Object.entries(definition);
-  if (files.length === 0 || (hasScript && !hasOwnSetup)) return [];
-  return [
-    '## The code of the test',
-    `This code shows what was sent; you need not run it. \`commands.run\` sends a command, \`dump\` reads the data of a node, and any \`admin\` has the maintenance tasks.${hasOwnSetup ? ' `setup` ran once before the steps.' : ''}`,
-    ...files.flatMap(([name, text]) => [`${codeSpan(name)}:`, block(text, 'js')]),
   ];
 }

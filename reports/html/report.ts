@@ -9,6 +9,6 @@ export const htmlReport: Reporter = {
   async write(run, history, files) {
     await files.write('index.html', page(run, history));
     if (run.commandSteps !== undefined && run.outcome.exitCode === 1)
-      await files.write(bugReportFile, formatCommandReport(run, run.commandSteps, files.hidePasswords));
+      await files.write(bugReportFile, formatCommandReport(run, run.commandSteps));
   },
 };

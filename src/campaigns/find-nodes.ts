@@ -24,6 +24,7 @@ import { optionsWithByzantine } from '../run/plan/byzantine.ts';
 import { expand } from '../run/plan/expand.ts';
 import type { Source } from '../run/plan/plan.ts';
 import { needsConfinement } from '../run/plan/load.ts';
+import { learnSecrets } from '../run/setup/learn-secrets.ts';
 import type { DefinedStore } from '../store-api/defined-store.ts';
 import { chooseOrigin } from '../store-api/origin.ts';
 import { type EnvironmentChoice, chooseEnvironment } from './environments.ts';
@@ -183,6 +184,8 @@ async function findEntries(
   const request = buildRequest({ set, workload, claim, nemesis: nemesis?.map(withoutVariant), upgradeFrom }, trial);
   const planned = expand(request, env === 'sim' ? await chooseEnvironment(env) : choice, trial.catalogue);
   const options = optionsWithByzantine(planned);
+  // A failed discovery saves the services' logs.
+  learnSecrets(planned);
 
   if (finder.starting !== null) note(finder.starting);
   const { services, reasons } = await interruptible(async (signal) => {

@@ -25,13 +25,14 @@ export interface NodeSetup {
 
 /** What a reader needs to set up the store without harness. */
 export interface StoreSetup {
-  readonly starts: readonly NodeSetup[];
-  /** The names of the Compose files, without their folders. */
-  readonly composeFiles: readonly string[];
-  /** The source code of a user's definition, by each file's path from the definition's folder. */
-  readonly definition: { readonly [name: string]: string };
-  /** Whether the files in `definition` have a `setup` function. */
-  readonly hasOwnSetup: boolean;
+  readonly starts: readonly ReportedStart[];
+  /** The names of the store's definition and its Compose files, without their folders. */
+  readonly definingFiles: readonly string[];
+}
+
+/** A report only names the files that a node needs in its folder, because they may contain passwords. */
+export interface ReportedStart extends Omit<NodeSetup, 'files'> {
+  readonly fileNames: readonly string[];
 }
 
 /**

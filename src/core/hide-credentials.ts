@@ -13,10 +13,13 @@ const mask = '[redacted]';
 const assignment =
   /(["']?)(?<![\w-])([\w-]+)(["']? *[:=] *|["'], *(?=["'])|["']? +(?![:=]))(?=("[^"\n]*"|'[^'\n]*'|[^\s"',;()]+(?![^\s"',;)])))/g;
 
+/** Whether a flag or a variable is named like a secret. This decides what is masked in every file that may be published. */
 export const isCredentialName = (name: string): boolean =>
   isSecretName(name) ||
   /(?:encryption|private|access|master|signing)[-_]?key$/i.test(name) ||
   /^[A-Z\d_]+_KEY$/.test(name) ||
+  // The shell's variables PWD and OLDPWD hold folders.
+  /(?:pw|(?<!^|^OLD)pwd)$/i.test(name) ||
   // The password settings of Redis and Valkey.
   /^-*(?:requirepass|masterauth|primaryauth)$/.test(name);
 

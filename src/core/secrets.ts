@@ -6,7 +6,7 @@
 
 import { ignoreErrors } from './errors.ts';
 
-/** Whether an option or a variable is named like a credential. */
+/** Whether the name of an option or a variable declares it a secret. `isCredentialName` accepts more names. */
 export const isSecretName = (name: string): boolean =>
   /(?:pass(?:word|wd|phrase)|(?<![a-z])pass|secret|token|(?:secret|secret[-_]?access|api)[-_]?key)$/i.test(name);
 
@@ -18,7 +18,7 @@ export const secretVariable = (option: string): string =>
 export const secretReference = (option: string): string => `$${secretVariable(option)}`;
 
 /** A shorter secret is redacted only as a whole word, so that `app` leaves `append` intact. */
-const minDistinctLength = 12;
+export const minDistinctLength = 12;
 
 /** The secrets that this thread has seen, in each of their encodings. */
 const known = new Set<string>();
@@ -55,7 +55,7 @@ export function listEncodings(value: string): readonly string[] {
 }
 
 /** Returns a pattern for the ways to escape a character, because encoders disagree on which characters need that. */
-export function matchSpellings(character: string): string {
+function matchSpellings(character: string): string {
   const bytes = toBytes(character);
   const inUrl = toHex(bytes, 2, '%');
   const inJson = toHex(character, 4, '\\u');
@@ -78,13 +78,14 @@ export function addSecrets(values: readonly (string | undefined)[]): void {
 
 export const listKnownSecrets = (): readonly string[] => [...added];
 
+/** Returns a pattern for one encoding of a secret. */
+export function matchSecret(text: string): string {
+  const escaped = text.replaceAll(/[^a-zA-Z0-9]/gu, matchSpellings);
+  return text.length < minDistinctLength ? `(?<![a-zA-Z0-9])${escaped}(?![a-zA-Z0-9])` : escaped;
+}
+
 function matchAny(secrets: readonly string[]): RegExp | null {
-  const alternatives = secrets
-    .toSorted((one, other) => other.length - one.length)
-    .map((text) => {
-      const escaped = text.replaceAll(/[^a-zA-Z0-9]/gu, matchSpellings);
-      return text.length < minDistinctLength ? `(?<![a-zA-Z0-9])${escaped}(?![a-zA-Z0-9])` : escaped;
-    });
+  const alternatives = secrets.toSorted((one, other) => other.length - one.length).map(matchSecret);
   return secrets.length === 0 ? null : new RegExp(alternatives.join('|'), 'g');
 }
 

@@ -4,14 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { ignoreErrors } from '../core/errors.ts';
-
-export interface BlockedAttempt {
-  readonly kind: 'connection' | 'lookup' | 'write';
-  /** `host:port` or the path of a Unix socket, a host name, or the path of a file. */
-  readonly target: string;
-  /** The node, service or program that made the attempt, if it is known. */
-  readonly by?: string | undefined;
-}
+import type { BlockedAttempt } from '../core/observed/blocked.ts';
 
 export class BlockedAttempts {
   readonly #attempts = new Map<string, BlockedAttempt>();

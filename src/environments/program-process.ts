@@ -1,5 +1,5 @@
 /** The interface between a node and the operating-system processes that run its program. */
-import type { BlockedAttempt } from './blocked-attempts.ts';
+import type { BlockedAttempt } from '../core/observed/blocked.ts';
 import type { Instant, Now } from '../core/time.ts';
 
 /** Describes one incarnation of a node program. */

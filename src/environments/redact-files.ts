@@ -13,11 +13,12 @@ import {
   rm,
   stat,
 } from 'node:fs/promises';
-import { join, relative } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { promisify } from 'node:util';
 import { type Gunzip, constants, gunzip, gzip } from 'node:zlib';
 import { messageOf } from '../core/errors.ts';
 import { logName, startsWithText } from '../core/logs/log-files.ts';
+import { maskValues } from '../core/published-secrets.ts';
 import { hasSecrets, locateSecrets, redactDistinct, redactLog } from '../core/secrets.ts';
 import { isTextFile, readMountPoints } from './node-files.ts';
 
@@ -35,14 +36,16 @@ const ownLogs: ReadonlySet<string> = new Set(['node.log', 'client.log', 'stacks.
  * secret.
  */
 export async function redactFiles(folder: string, sparesData: boolean): Promise<readonly string[]> {
-  const root = hasSecrets() ? await realpath(folder).catch(() => null) : null;
+  const root = await realpath(folder).catch(() => null);
   if (root === null) return [];
   const mounts = readMountPoints();
   const notes: string[] = [];
   const redactFile = async (path: string, isOwnLog: boolean, mayBeLog: boolean): Promise<void> => {
-    if (isOwnLog) return await redactText(path, redactLog);
-    if (sparesData && !mayBeLog) return;
     const name = relative(root, path);
+    // A file with such a name in a data folder belongs to the store.
+    const isPublished = isOwnLog && name.split(sep).length <= 2;
+    if (isOwnLog) return await redactText(path, isPublished ? (text) => maskValues(redactLog(text)) : redactLog);
+    if (!hasSecrets() || (sparesData && !mayBeLog)) return;
     const isText = isTextFile(path);
     if (mayBeLog && isText) await redactText(path, redactDistinct);
     const unpacked = await redactCompressed(path, mayBeLog, sparesData);

@@ -3,7 +3,7 @@ import type { Operation } from 'knossos-ts';
 import type { Json } from '../core/json.ts';
 import type { CommandTally } from '../core/command-tally.ts';
 import type { CommandEvidences } from '../core/command-evidence.ts';
-import type { CommandSteps, StoreSetup } from '../core/command-steps.ts';
+import type { CommandSteps, NodeSetup, StoreSetup } from '../core/command-steps.ts';
 import type { Call } from '../protocol/client.ts';
 import type { AnyConsistencyModel, Guarantee } from '../protocol/guarantees.ts';
 import type { OptionDefinition } from '../protocol/option-definition.ts';
@@ -206,7 +206,9 @@ export interface RunContext {
   readonly timeout: number;
   /** Describes how a store was started, for a bug report. */
   readonly describeSetup?: () => StoreSetup | undefined;
-  /** Masks the store's passwords in the script of a bug report. `steps` are the commands that the script repeats. */
+  /** Returns the nodes' commands and files, for the script of a bug report. */
+  readonly listStarts?: () => readonly NodeSetup[];
+  /** Masks the store's secrets in the script of a bug report. `steps` are the commands that the script repeats. */
   readonly hideInScript?: (script: string, steps: readonly string[]) => string;
 }
 

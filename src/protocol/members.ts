@@ -99,10 +99,10 @@ export const isJob = ({ name, exits }: Member, all: readonly Member[]): boolean 
 /** Matches a flag and its value, in a command or in a variable such as REDIS_ARGS. */
 const flagPattern = /(?<!\S)--([\w-]+)[= ]+(?!--)(?:"([^"]*)"|'([^']*)'|([^\s;]+))/g;
 
-/** Returns the values of the members' variables and flags that are named like credentials. */
-export const listSecrets = (
-  members: readonly (Pick<Member, 'environment' | 'command'> & Partial<Pick<Member, 'entrypoint'>>)[],
-): readonly string[] =>
+type Started = Pick<Member, 'environment' | 'command'> & Partial<Pick<Member, 'entrypoint'>>;
+
+/** Returns the name and the value of each variable and each flag. A switch such as ALLOW_EMPTY_PASSWORD is left out. */
+export const listSettings = (members: readonly Started[]): readonly (readonly [name: string, value: string])[] =>
   members.flatMap(({ environment, entrypoint, command }) => {
     // Quote an argument that follows a flag, because it may contain spaces.
     const words = [...(entrypoint ?? []), ...(command ?? [])].map((word, at, all) =>
@@ -110,13 +110,15 @@ export const listSecrets = (
     );
     const flags = [words.join(' '), ...Object.values(environment)]
       .flatMap((text) => [...text.matchAll(flagPattern)])
-      .flatMap(([, name = '', ...values]) =>
-        isSecretName(name) || /^(?:requirepass|(?:master|primary)?auth)$/.test(name) ? values.join('') : [],
-      );
-    const variables = Object.entries(environment).flatMap(([name, value]) => (isSecretName(name) ? value : []));
-    // A switch such as ALLOW_EMPTY_PASSWORD holds no credential.
-    return [...variables, ...flags].filter((value) => !/^(?:yes|no|true|false|[01])$/i.test(value));
+      .map(([, name = '', ...values]) => [`--${name}`, values.join('')] as const);
+    return [...Object.entries(environment), ...flags].filter(([, value]) => !/^(?:yes|no|true|false|[01])$/i.test(value));
   });
+
+/** Returns the values that the members' variables and flags declare as secrets. They are removed from histories too. */
+export const listSecrets = (members: readonly Started[]): readonly string[] =>
+  listSettings(members).flatMap(([name, value]) =>
+    isSecretName(name) || /^--(?:requirepass|(?:master|primary)?auth)$/.test(name) ? value : [],
+  );
 
 const unreachable: Endpoint = { host: '127.0.0.1', port: noPort };
 

@@ -2,7 +2,8 @@
 import { UnsupportedError, UsageError } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { ComposeProject } from './compose-project.ts';
-import type { Member } from './members.ts';
+import { addMaskedValues, maskSettings } from '../core/published-secrets.ts';
+import { type Member, listSettings } from './members.ts';
 import { listMembers } from './origin.ts';
 import type { LaunchContext, NodeLaunch, NodePorts } from './store-node.ts';
 import type { StoreSystem, System } from './system.ts';
@@ -32,11 +33,24 @@ export const composeNeedsDocker = (store: string): UsageError =>
 
 /** Returns how to start a node. @throws UsageError if the store has neither a command nor an image. */
 export function launchNode({ name, origin }: StoreSystem, context: LaunchContext): NodeLaunch {
-  if (origin.kind === 'launched') return origin.launch(context);
+  if (origin.kind === 'launched') {
+    const launch = origin.launch(context);
+    maskLaunch(launch);
+    return launch;
+  }
   if (origin.kind === 'compose') throw composeNeedsDocker(name);
   throw new UsageError(
     `The store ${name} has no command, so harness cannot start it. Add command, image, build or compose, or pass the addresses of a running cluster with --nodes.`,
   );
+}
+
+export const isBuiltIn = (system: System): boolean =>
+  system.kind === 'store' && system.origin.kind === 'launched' && system.origin.isBuiltIn === true;
+
+/** Keeps a node's named secrets out of its logs. A definition may generate them anew in each process that loads it. */
+export function maskLaunch({ command, environment = {} }: NodeLaunch): void {
+  const variables = Object.fromEntries(Object.entries<unknown>(environment).map(([name, value]) => [name, String(value)]));
+  addMaskedValues(maskSettings(listSettings([{ command: command.map(String), environment: variables }])));
 }
 
 export const adminFunctions = (system: System): readonly string[] =>

@@ -282,8 +282,6 @@ interface StoreAccess {
   clock?(connection: NodeConnection): Promise<number>;
   /** The maintenance tasks that `--nemesis admin` runs, by name. */
   readonly admin?: ReadonlyMap<string, (connection: NodeConnection) => Promise<void>>;
-  /** Returns the source text of the definition's `client`, `setup` and `afterRestart`, and of `admin.NAME`. */
-  sources?(): { readonly [name: string]: string };
   /** Present if the store supports membership changes. `all` lists every node, including non-members. */
   readonly membership?: {
     /** Returns this node's view of the membership. */

@@ -18,8 +18,8 @@ export interface NodeStart {
   readonly node: string;
   readonly command: readonly string[];
   readonly environment?: { readonly [name: string]: string };
-  /** The contents of the files that the node needs, by their path in its data folder. */
-  readonly files?: { readonly [path: string]: string };
+  /** The paths of the files that the node needs in its data folder. */
+  readonly fileNames?: readonly string[];
   readonly image?: string;
   /** The folder to which the paths of disk calls are relative. It is empty if the node runs in a container. */
   readonly folder: string;
@@ -79,8 +79,6 @@ export interface CaseFacts {
    * to start, or from `hit.node` if no node refused.
    */
   readonly logs: readonly IncarnationLog[];
-  /** The source code of the test: its scripts by file name, and the functions of the store's definition by name. */
-  readonly sources: { readonly [name: string]: string };
-  /** The passwords that the report must mask in all of these facts. */
-  readonly passwords: readonly string[];
+  /** The names of the files that define the test: the store's definition, its Compose files and its scripts. */
+  readonly definingFiles: readonly string[];
 }

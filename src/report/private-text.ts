@@ -1,9 +1,10 @@
-/** Removes secrets and the paths of this machine from the commands and files that a bug report quotes. */
+/** Removes secrets and the paths of this machine from the commands and logs that a bug report quotes. */
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { NodeSetup } from '../core/command-steps.ts';
-import { hideCredentials } from '../core/hide-credentials.ts';
-import { hidePasswords } from './passwords.ts';
+import { hideCredentials, isCredentialName } from '../core/hide-credentials.ts';
+import { maskValues } from '../core/published-secrets.ts';
+import { redact, redactDistinct } from '../core/secrets.ts';
 
 const mask = '[redacted]';
 
@@ -20,15 +21,18 @@ const notSecret =
 /** `hideCredentials` takes no value that starts with a parenthesis, so this mark protects the text after it. */
 const guard = '(\u{E000}';
 
+/** Masks the declared secrets, and the values that may be secrets because of where they come from. */
+export const hideKnownSecrets = (text: string): string => redact(maskValues(redactDistinct(text)));
+
 /** Masks the known secrets, and each value whose name or format reveals a credential, such as `token=abc`. */
 export const hideSecrets = (text: string): string =>
-  hideCredentials(text.replaceAll(sentinelPassword, `$1${mask}`).replaceAll(notSecret, `${guard}$&`)).replaceAll(
+  hideCredentials(maskValues(redactDistinct(text)).replaceAll(sentinelPassword, `$1${mask}`).replaceAll(notSecret, `${guard}$&`)).replaceAll(
     guard,
     '',
   );
 
 /** Whether a path is in a folder that every machine has, such as `/etc`, or in a node's folder under `/tmp/data`. */
-export const isCommonPath = (path: string): boolean =>
+const isCommonPath = (path: string): boolean =>
   /^\/(?:usr|s?bin|lib\w*|etc|dev|proc|sys|run|var\/(?:lib|log|run)|tmp\/data)\//.test(`${path}/`);
 
 /** A path is replaced only if its first two parts exist here, because a URL's path or a key may look the same. */
@@ -39,27 +43,27 @@ export const hidePaths = (text: string): string =>
 
 export const hidePrivateText = (text: string): string => hidePaths(hideSecrets(text));
 
-/** Whether the value of a variable or a flag with this name is a secret. */
-const namesSecret = (name: string): boolean => /^[\w-]+$/.test(name) && hideSecrets(`${name} x`).endsWith(mask);
-
 /**
  * Masks the secrets and the local paths in a node's start details. It also reduces the program's path to its name, so
  * that the reader's `PATH` decides which version runs.
  */
-export function hideStartDetails(start: NodeSetup, passwords: readonly string[] = []): NodeSetup {
+export function hideStartDetails(start: NodeSetup): NodeSetup {
   const { command, environment, files, folder } = start;
   const isOnHost = (start.image ?? start.build) === undefined;
-  const hide = (text: string): string => (isOnHost ? hidePrivateText : hideSecrets)(hidePasswords(text, passwords));
+  const hide = isOnHost ? hidePrivateText : hideSecrets;
+  // Keep a mask that names its variable, so that the reader knows which values are the same.
+  const hideSetting = (name: string, value: string): string =>
+    isCredentialName(name) && !/^\$\{\w+\}$/.test(hide(value)) ? mask : hide(value);
   const hideWord = (word: string, index: number): string => {
     if (index === 0) return isOnHost && !word.startsWith(folder) ? basename(word) : word;
     const previous = command[index - 1] ?? '';
-    return previous.startsWith('-') && !word.startsWith('--') && namesSecret(previous) ? mask : hide(word);
+    return previous.startsWith('-') && !word.startsWith('--') ? hideSetting(previous, word) : hide(word);
   };
   return {
     ...start,
     command: command.map(hideWord),
     environment: Object.fromEntries(
-      Object.entries(environment).map(([name, value]) => [name, namesSecret(name) ? mask : hide(value)]),
+      Object.entries(environment).map(([name, value]) => [name, hideSetting(name, value)]),
     ),
     files: Object.fromEntries(Object.entries(files).map(([path, text]) => [path, hide(text)])),
   };

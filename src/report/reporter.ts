@@ -18,8 +18,6 @@ export interface ReportFiles {
    * run's files.
    */
   write(path: string, content: string | Uint8Array, summary?: string): Promise<void>;
-  /** Masks the store's passwords in a text that a bug report quotes, such as a log line. Missing if none are known. */
-  readonly hidePasswords?: (text: string) => string;
   /** Prints lines to the console. */
   print(text: string): void;
   /** Whether `print` writes to a terminal that supports color. Already takes NO_COLOR into account. */

@@ -9,6 +9,7 @@ import {
   messageOf,
 } from '../core/errors.ts';
 import { MachineError } from '../core/machine-error.ts';
+import type { MaskedValue } from '../core/published-secrets.ts';
 import type { StoredHooks } from '../core/stored-hooks.ts';
 import type { Wait, WaitStatus } from '../core/waits.ts';
 import type { RunReport } from '../report/run-report.ts';
@@ -48,7 +49,7 @@ export type Report =
   | { readonly kind: 'started'; readonly operations: readonly string[] }
   | { readonly kind: 'progress'; readonly progress: Progress }
   | { readonly kind: 'waits'; readonly waits: readonly (readonly [Wait['kind'], WaitStatus | string | null])[] }
-  | { readonly kind: 'secrets'; readonly secrets: readonly string[] }
+  | { readonly kind: 'secrets'; readonly secrets: readonly string[]; readonly masked: readonly MaskedValue[] }
   | { readonly kind: 'recorded'; readonly plan: RunPlan; readonly recorded: Omit<Recorded, 'test'> }
   | {
       readonly kind: 'failed';

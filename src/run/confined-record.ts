@@ -6,6 +6,7 @@
 import { addAbortListener } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { HarnessError, Interruption } from '../core/errors.ts';
+import { addMaskedValues } from '../core/published-secrets.ts';
 import { addSecrets } from '../core/secrets.ts';
 import { type StoredHooks, storedHooks } from '../core/stored-hooks.ts';
 import { type Wait, waitingFor } from '../core/waits.ts';
@@ -42,7 +43,10 @@ export async function recordConfined(
     if (report.kind === 'log') files?.log.write(report.text);
     else if (report.kind === 'versions') files?.addVersions(report.versions);
     else if (report.kind === 'waits') waits.update(report.waits);
-    else if (report.kind === 'secrets') addSecrets(report.secrets);
+    else if (report.kind === 'secrets') {
+      addSecrets(report.secrets);
+      addMaskedValues(report.masked);
+    }
     else if (report.kind === 'progress') {
       files?.log.follow(report.progress);
       settings.onProgress?.(report.progress);

@@ -1,6 +1,7 @@
 /** Records a run inside its confined process, and reports to harness; see `confined-record.ts`. */
 import { Interruption } from '../core/errors.ts';
 import { inResultsFolder } from '../core/machine-error.ts';
+import { listMaskedValues } from '../core/published-secrets.ts';
 import { listKnownSecrets } from '../core/secrets.ts';
 import { listWaits } from '../core/waits.ts';
 import type { Environment } from '../environments/environment.ts';
@@ -36,7 +37,7 @@ export async function serveRecord(
     500,
   );
   // The client may learn a password at any time, and harness must know it before it saves the nodes' files.
-  const sendSecrets = (): void => send({ kind: 'secrets', secrets: listKnownSecrets() });
+  const sendSecrets = (): void => send({ kind: 'secrets', secrets: listKnownSecrets(), masked: listMaskedValues() });
   try {
     const catalogue = await loadCatalogue();
     const toTest = (plan: RunPlan): Test =>

@@ -1,9 +1,13 @@
 /** Decides where a run is confined, and what a blocked attempt means for its verdict. */
 import { BlockedError, UnsupportedError, UsageError } from '../core/errors.ts';
-import { joinNames } from '../core/format.ts';
-import type { BlockedAttempt } from '../environments/blocked-attempts.ts';
+import { type BlockedAttempt, describeBlocked } from '../core/observed/blocked.ts';
+import { ofKind } from '../core/observed/observations.ts';
 import type { Environment, MachineLimitation } from '../environments/environment.ts';
+import { isBuiltIn } from '../protocol/store-accessors.ts';
 import type { System } from '../protocol/system.ts';
+import type { RunReport } from '../report/run-report.ts';
+import type { Recording } from './facts/recording.ts';
+import { marksOf, observationsIn } from './history/marks.ts';
 import { needsConfinement } from './plan/load.ts';
 import type { Test } from './plan/plan.ts';
 
@@ -26,9 +30,6 @@ export class ConfinementUnavailable extends UnsupportedError {
     this.test = test;
   }
 }
-
-const isBuiltIn = (system: System): boolean =>
-  system.kind === 'store' && system.origin.kind === 'launched' && system.origin.isBuiltIn === true;
 
 /**
  * Says what confines a run: nothing, the environment's own cluster, or a process that the environment starts for the
@@ -61,18 +62,6 @@ export function listRelevant(attempts: readonly BlockedAttempt[], system: System
   return attempts.filter(({ target }) => !patterns.some((pattern) => pattern.test(target)));
 }
 
-const maxNamed = 5;
-
-const actions = { connection: 'a connection to', lookup: 'a lookup of the host', write: 'a change of' } as const;
-
-export function describeBlocked(attempts: readonly BlockedAttempt[]): string {
-  const named = attempts
-    .slice(0, maxNamed)
-    .map(({ kind, target, by }) => `${actions[kind]} ${target}${by ? ` by ${by}` : ''}`);
-  const others = attempts.length > maxNamed ? [`${attempts.length - maxNamed} more`] : [];
-  return `harness blocked ${joinNames([...named, ...others])}, because the workload deletes data and must stay inside its run.`;
-}
-
 function advise(attempts: readonly BlockedAttempt[]): string {
   const writes = attempts.filter(({ kind }) => kind === 'write');
   return [
@@ -86,11 +75,20 @@ function advise(attempts: readonly BlockedAttempt[]): string {
   ].join('\n');
 }
 
-/** Returns the error that replaces the verdict of a run that did not pass. `headline` is that verdict. */
-export const toBlockedError = (attempts: readonly BlockedAttempt[], headline: string): BlockedError =>
-  new BlockedError(
+/**
+ * harness cannot know whether a blocked attempt has caused a failure, and must not blame the store for that.
+ * @throws BlockedError if the run has such an attempt and has not passed, unless it was only cut short.
+ */
+export function requireUnaffected({ events, test }: Recording, { exitCode, headline }: RunReport['outcome']): void {
+  if (exitCode === 0 || !needsConfinement(test)) return;
+  const observations = observationsIn(marksOf(events));
+  const attempts = ofKind(observations, 'blocked').flatMap((one) => one.attempts);
+  const isCut = test.plan.cutAt !== undefined || ofKind(observations, 'interruption').length > 0;
+  if (attempts.length === 0 || (exitCode === 2 && isCut)) return;
+  throw new BlockedError(
     `${describeBlocked(attempts)}\nThe run did not pass, and that may be the cause, so it has no verdict. Otherwise it would be: ${headline}\n${advise(attempts)}`,
   );
+}
 
 /** Starts the message of a failed start with the attempts that may have caused it. */
 export function addBlocked(error: unknown, attempts: readonly BlockedAttempt[]): unknown {

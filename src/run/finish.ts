@@ -6,9 +6,9 @@ import type { Json } from '../core/json.ts';
 import { MachineError } from '../core/machine-error.ts';
 import { runCommand } from '../core/store-commands.ts';
 import { waitingFor } from '../core/waits.ts';
-import { hidePasswords } from '../report/passwords.ts';
 import type { ReportFiles, Reporter } from '../report/reporter.ts';
 import type { RunReport } from '../report/run-report.ts';
+import { requireUnaffected } from './confinement.ts';
 import { isIdleBetweenCalls, traceRequest } from './explain/request/request-trace.ts';
 import {
   type RecordedMessage,
@@ -26,7 +26,7 @@ import {
 } from './explain/trace/message-trace.ts';
 import { collectGarbage } from './gc.ts';
 import type { CheckLimits } from './judge/models/model-reports.ts';
-import { listPasswords } from './setup/list-passwords.ts';
+import { learnSecrets } from './setup/learn-secrets.ts';
 import { listWarnings } from './judge/observation-effects.ts';
 import type { Recording } from './facts/recording.ts';
 import { analyze } from './analysis/analyze.ts';
@@ -48,8 +48,6 @@ export interface FinishedRun {
   readonly inputs: { readonly [pair: string]: number } | null;
   /** Messages about problems that do not affect the verdict. */
   readonly warnings: readonly string[];
-  /** The passwords that a bug report must mask. They must never be saved, so they are not part of `report`. */
-  readonly passwords?: readonly string[];
 }
 
 /**
@@ -66,6 +64,7 @@ export async function finish(
   using _ = waitingFor('the history to be checked', 'run');
   const { events } = recording;
   collectGarbage(events.length);
+  if (folder !== null) learnSecrets(recording.test);
   const warnings: string[] = [];
   let saveError: string | null = null;
   // An unwritable folder (a full disk, a read-only copy) must not prevent the verdict.
@@ -92,6 +91,7 @@ export async function finish(
     limits,
     logs,
   );
+  requireUnaffected(recording, analyzed.outcome);
   warnings.push(...listWarnings(marksOf(events), analyzed, recording.test.plan));
   const messageTrace =
     folder &&
@@ -123,7 +123,6 @@ export async function finish(
     saveError,
     inputs: null,
     warnings,
-    ...(analyzed.commandSteps && { passwords: listPasswords(recording.test) }),
   };
 }
 
@@ -154,11 +153,11 @@ const runFiles: RunReport['files'] = [
  * report, extended by the files that the reporters wrote.
  */
 export async function writeReports(
-  finished: Pick<FinishedRun, 'report' | 'history' | 'folder' | 'passwords'>,
+  finished: Pick<FinishedRun, 'report' | 'history' | 'folder'>,
   reporters: Iterable<Reporter>,
   { print, colour, verbose }: Pick<ReportFiles, 'print' | 'colour' | 'verbose'>,
 ): Promise<RunReport> {
-  const { history, passwords } = finished;
+  const { history } = finished;
   let { folder, report } = finished;
   for (const reporter of reporters) {
     collectGarbage(history.length);
@@ -171,7 +170,6 @@ export async function writeReports(
           if (files !== null && summary !== undefined)
             report = { ...report, files: [...report.files, { path, summary }] };
         },
-        ...(passwords && { hidePasswords: (text: string) => hidePasswords(text, passwords) }),
         print,
         colour,
         verbose,

@@ -13,6 +13,7 @@ import { deleteNodeData } from './results/node-data.ts';
 import { type RunFolder, createRunFolder, formatFolderTime, renameRun } from './results/run-folders.ts';
 import { type RunLog, fileLog, silentLog } from './results/run-log.ts';
 import { formatScriptFile, formatStoredPlan, scriptFile } from './results/stored-plan.ts';
+import { learnSecrets } from './setup/learn-secrets.ts';
 import type { RunSettings } from './settings.ts';
 
 type PlanSettings = Pick<RunSettings, 'test' | 'version' | 'program' | 'customResultsFolder'>;
@@ -58,6 +59,7 @@ export class RunFiles {
     this.#versions = listVersions(settings);
     this.#name = runName(test.plan);
     this.folder = resultsFolder === null ? null : (settings.folder ?? savePlan(resultsFolder, settings, this.#started));
+    if (this.folder !== null) learnSecrets(test);
     this.log = this.folder === null ? silentLog : fileLog(() => this.folder?.path ?? '');
     this.log.write(`harness ${version}, node ${process.version}: ${commandOf(settings)}`);
   }
@@ -123,10 +125,10 @@ export class RunFiles {
     return warnings;
   }
 
-  /** Removes the secrets from the files of a store's nodes. With `--keep-data always`, only the logs change. */
+  /** Removes the secrets from the nodes' files. With `--keep-data always`, only the logs change. */
   async redactNodeFiles(): Promise<void> {
     const { keepData, test } = this.#settings;
-    if (this.folder === null || test.system.kind !== 'store') return;
+    if (this.folder === null || test.system.kind === 'protocol') return;
     for (const note of await redactFiles(join(this.folder.path, 'nodes'), keepData === 'always')) this.log.write(note);
   }
 

@@ -5,18 +5,16 @@ import { type HistoryEvent, formatJsonLine } from 'knossos-ts';
 import { traitsOf } from '../core/environment-traits.ts';
 import { StartupError, UnsupportedError, UsageError } from '../core/errors.ts';
 import { instant } from '../core/time.ts';
-import type { BlockedAttempt } from '../environments/blocked-attempts.ts';
 import type { Environment, ObservedMessage } from '../environments/environment.ts';
 import { isMessageFault } from '../environments/faults.ts';
 import { membersOf } from '../protocol/store-accessors.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
 import type { RunReport } from '../report/run-report.ts';
-import { describeBlocked, toBlockedError } from './confinement.ts';
 import { toMark } from './drive/event-recorder.ts';
 import { type RecordedMessage, recordMessages } from './explain/request/sent-messages.ts';
 import { captureMessages, observeOpening } from './explain/trace/capture.ts';
 import type { MessageSource } from './explain/trace/message-trace.ts';
-import { type Observation, environmentError } from '../core/observed/observations.ts';
+import type { Observation } from '../core/observed/observations.ts';
 import type { Recording } from './facts/recording.ts';
 import { type FinishedRun, finish } from './finish.ts';
 import { markEvent, marksOf } from './history/marks.ts';
@@ -39,16 +37,19 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
     // Deploy the cluster, and drive it through its phases.
     const { inputs, warnings, saveError, blocked, ...recorded } = await record(observed, files);
     files.update(recorded.test);
-    const events = await addClockControl(settings, recorded, saveError === null ? files.folder : null);
+    const folder = saveError === null ? files.folder : null;
+    const events =
+      blocked.length > 0
+        ? appendObservation(recorded.events, { kind: 'blocked', attempts: blocked }, folder)
+        : recorded.events;
 
     // Check the history, explain its failures, and save the results.
-    const recording = { ...files.identity, ...recorded, events, torn: false };
-    if (blocked.length > 0) await requirePass(settings, recording, blocked, saveError === null ? files.folder : null);
+    const complete = await addClockControl(settings, { ...recorded, events }, folder);
+    const recording = { ...files.identity, ...recorded, events: complete, torn: false };
     if (settings.screening !== undefined) {
       const screened = { ...(await finish(recording, settings.screening.limits, null)), inputs, saveError };
       if (!settings.screening.accepts(screened)) return screened;
     }
-    const folder = saveError === null ? files.folder : null;
     const controlled = await addFileSystemControl(settings, recording, folder);
     const finished = await finish(controlled, settings.limits, folder, messageSource(recorded.events), sent);
 
@@ -60,7 +61,6 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
       inputs,
       warnings: [
         ...warnings,
-        ...(blocked.length > 0 ? [describeBlocked(blocked)] : []),
         ...finished.warnings,
         ...undeleted,
       ],
@@ -73,22 +73,6 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
   } finally {
     await files.redactNodeFiles();
   }
-}
-
-/**
- * Throws unless the run has passed or was cut short. harness cannot know whether a blocked attempt has caused a failure,
- * and must not blame the store for that. The history gets the reason too, for a later check of the run.
- */
-async function requirePass(
-  { limits, signal, cut }: RunSettings,
-  recording: Recording,
-  blocked: readonly BlockedAttempt[],
-  folder: RunFolder | null,
-): Promise<void> {
-  const { exitCode, headline } = (await finish(recording, { ...limits, onlyClaims: true }, null)).report.outcome;
-  if (exitCode === 0 || (exitCode === 2 && (signal.aborted || cut?.at !== undefined))) return;
-  appendObservation(recording.events, environmentError(describeBlocked(blocked)), folder);
-  throw toBlockedError(blocked, headline);
 }
 
 /**

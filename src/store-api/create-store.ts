@@ -192,7 +192,6 @@ function describeStore<C extends StoreClient>(
   | 'usualClaims'
   | 'settings'
   | 'likelyCause'
-  | 'sources'
   | 'idempotent'
 > {
   const { name, title, vocabulary, usualPorts, usualClaims, summary = `The store ${name}.` } = store;
@@ -212,7 +211,6 @@ function describeStore<C extends StoreClient>(
     },
     settings: (values, claim, functions) => listSettings(store, values, claim, functions),
     likelyCause: (violation, { values }) => findLikelyCause(store, violation, values),
-    sources: () => listSources(store),
     idempotent: Object.entries(store.idempotent ?? {}).flatMap(([f, time]) => (time === undefined ? [] : f)),
   };
 }
@@ -263,12 +261,6 @@ function adaptAdmin<C extends StoreClient>({ admin }: StoreDefinition<C>): Pick<
     await connection.runHook(name, async () => checkSuccess(await admin[name]?.(client, address)));
   };
   return { admin: new Map(Object.keys(admin).map((name) => [name, adapt(name)])) };
-}
-
-function listSources<C extends StoreClient>(store: StoreDefinition<C>): { readonly [name: string]: string } {
-  const hooks = (['client', 'setup', 'afterRestart'] as const).map((name) => [name, store[name]?.toString()]);
-  const admin = Object.entries(store.admin ?? {}).map(([name, code]) => [`admin.${name}`, code.toString()]);
-  return Object.fromEntries([...hooks, ...admin].filter(([, text]) => text !== undefined));
 }
 
 function adaptMembership<C extends StoreClient>(store: StoreDefinition<C>): Pick<StoreSystem, 'membership'> {

@@ -1,19 +1,19 @@
-/** Turns the start commands and files of a store's definition into the function `launch` of a bug report's script. */
+/** Turns the start commands of a store's definition into the function `launch` of a bug report's script. */
 import type { NodeSetup } from '../../src/core/command-steps.ts';
 import { quoteText } from './shell-text.ts';
 
 /**
  * Whether a script can safely start the node in another folder and at another port. The node must be one program, because
- * the script signals only that, and must name no secret and no path outside its folder.
+ * the script signals only that, and must name no secret and no path outside its folder. It must need no files, which a bug report does not quote.
  */
 function isMovable({ command, environment, files, folder, client, image, build }: NodeSetup): boolean {
-  const text = [...command, ...Object.values(environment), ...Object.values(files)].join('\n');
+  const text = [...command, ...Object.values(environment)].join('\n');
   return (
     (image ?? build) === undefined &&
     /^(?!(?:\w*sh|env)$)[\w.-]+$/.test(command[0] ?? '') &&
     [folder, ...client.split(':')].every((part) => text.includes(part)) &&
-    !/\[redacted\]|\.\.\/|(?<![\w/])\/\w/.test(text.replaceAll(folder, 'folder')) &&
-    Object.keys(files).every((path) => /^\w[\w.-]*$/.test(path))
+    !/\[redacted\]|\$\{|\.\.\/|(?<![\w/])\/\w/.test(text.replaceAll(folder, 'folder')) &&
+    Object.keys(files).length === 0
   );
 }
 
@@ -46,9 +46,8 @@ export function formatOwnStart(
   if (program === undefined || !starts.every((start) => isMovable(start) && start.command[0] === program))
     return undefined;
   const quote = (text: string): string => relocate(text, starts);
-  const cases = starts.flatMap(({ node, command, environment, files }) => [
+  const cases = starts.flatMap(({ node, command, environment }) => [
     `    ${node})`,
-    ...Object.entries(files).map(([path, text]) => `      [ -e ${path} ] || printf %s ${quote(text)} >${path}`),
     [
       '      exec env',
       ...Object.entries(environment).map(([name, value]) => quote(`${name}=${value}`)),

@@ -32,7 +32,7 @@ describe.for(['test --env local', 'test --env sim', 'explore --seeds 1'])('%s', 
 describe('on local processes', () => {
   it('a node in its own network namespace is confined too', needs(whyNoNamespaces()), async () => {
     using project = defineReaching(await createOutside(), 'node', `await send(5432, 'db.harness.invalid')`);
-    expect(await testRaces(project, 'test --env local --nemesis clock')).toMatchObject({
+    expect(await testRaces(project, 'test --env local --nemesis disk:full')).toMatchObject({
       code: 254,
       err: expect.stringContaining('the host db.harness.invalid'),
     });

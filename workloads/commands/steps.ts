@@ -24,7 +24,7 @@ interface TimedStep {
 export function listSteps(
   syntax: CommandSyntax,
   operations: readonly Operation[],
-  { nodes, faults, options, crashedAt, describeSetup, hideInScript }: RunContext,
+  { nodes, faults, options, crashedAt, describeSetup, listStarts, hideInScript }: RunContext,
   breach: Breach | undefined,
 ): CommandSteps {
   const commands = operations.filter(({ f, type }) => f === runCommand && type !== 'fail');
@@ -48,7 +48,7 @@ export function listSteps(
     facet: difference?.facet,
     objectType: difference?.type,
     error: breach !== undefined && 'text' in breach ? breach.text : undefined,
-    starts: setup?.starts,
+    starts: listStarts?.(),
   });
   const lines = distinct.flatMap(({ line }) => line ?? []);
   return {

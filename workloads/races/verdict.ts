@@ -270,7 +270,7 @@ function describeFailure(
   const lines = [formatRace(syntax, race)];
   const script =
     faulty === undefined &&
-    syntax.script?.({ ...describeRace(failed), nodes: run.nodes, options: run.options, starts: setup?.starts });
+    syntax.script?.({ ...describeRace(failed), nodes: run.nodes, options: run.options, starts: run.listStarts?.() });
   return {
     valid: false,
     summary: violation.name,

@@ -1,16 +1,15 @@
 /** Collects what a store's maintainers need to know about one case of a sweep. `reports/bug-report/` renders it. */
-import { readFileSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import { type HistoryEvent, type Operation, pairOperations } from 'knossos-ts';
 import { type CallProblem, identifySite } from '../../core/observed/disk-calls.ts';
-import { ignoreErrors } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { isLifecycleLine, teardownText } from '../../core/logs/log-lines.ts';
 import { findCrash } from '../../environments/crash-excerpt.ts';
 import { imageFolder } from '../../environments/simulation/server/container/store-images.ts';
 import { describeServer } from '../../protocol/server-addresses.ts';
 import { hasRelativePath, scriptName } from '../../environments/simulation/server/server-command.ts';
-import { launchNode, membersOf, projectOf } from '../../protocol/store-accessors.ts';
+import { launchNode, membersOf } from '../../protocol/store-accessors.ts';
 import type {
   CaseFacts,
   DiskBugFacts,
@@ -19,9 +18,9 @@ import type {
   TimedCall,
   Trigger,
 } from '../../report/bug-facts.ts';
-import type { RunReport } from '../../report/run-report.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import { listPasswords } from '../../run/setup/list-passwords.ts';
+import { listDefiningFiles } from '../../run/setup/describe-setup.ts';
+import { learnSecrets } from '../../run/setup/learn-secrets.ts';
 import { type Test, survivalOf, systemOptionsOf } from '../../run/plan/plan.ts';
 import { marksOf } from '../../run/history/marks.ts';
 import { createLogReader } from '../../run/history/node-logs.ts';
@@ -77,6 +76,7 @@ async function collectCaseFacts(
   { report, history, folder }: FinishedRun,
   hit: CaseFacts['hit'],
 ): Promise<CaseFacts> {
+  learnSecrets(test);
   const operations = pairOperations(history).map((one) => ({ ...one, ...findError(history, one) }));
   const logs: string[][] = [[]];
   const logged = report.refusedToStart?.[0] ?? hit.node;
@@ -92,7 +92,8 @@ async function collectCaseFacts(
   });
   const shell = realpathSync('/bin/sh');
   const { binaries = [] } = report.versions;
-  const sources = listSources(test, report);
+  const programs = [...(test.system.kind === 'program' ? [test.system.command.path] : []), ...binaries.map(({ path }) => path)];
+  const scripts = programs.filter((path) => scriptName.test(path)).map((path) => basename(path));
   return {
     report,
     isProgram: test.system.kind === 'program',
@@ -104,8 +105,7 @@ async function collectCaseFacts(
     binaries: binaries.filter(({ path }) => path !== shell && !scriptName.test(path) && !/\.ya?ml$/.test(path)),
     operations,
     logs: logs.map((lines) => ({ lines, ending: findCrash(lines.join('\n'), maxCrashLines).lines })),
-    sources,
-    passwords: listPasswords(test, Object.values(sources)),
+    definingFiles: [...new Set([...listDefiningFiles(test), ...scripts])],
   };
 }
 
@@ -159,37 +159,10 @@ function describeStart({ system, plan }: Test, node: NodeId): NodeStart {
   const clientOf = (one: NodeId): string => describeServer(system, one, addressOf(one)).client;
   const peerOf = (one: NodeId): string => describeServer(system, one, addressOf(one)).peer;
   const context = { self: node, nodes, joins: false, options, life: 1, addressOf, clientOf, peerOf };
-  const launch = launchNode(system, { ...context, directory: folder });
+  const { files = {}, ...launch } = launchNode(system, { ...context, directory: folder });
+  const fileNames = Object.keys(files);
   if ((launch.image ?? launch.build) === undefined)
-    return { ...launch, node, folder, isRelative: hasRelativePath(launch) };
-  const inImage = launchNode(system, { ...context, directory: imageFolder });
-  return { ...inImage, node, folder: '', image: launch.image ?? launch.build ?? '' };
-}
-
-const maxFileBytes = 8192;
-
-/**
- * Returns the source code that the bug report quotes: the test's scripts and Compose files (unless they are long), and
- * the functions in the store's definition that the run called. Omits a function if a quoted file already contains it.
- */
-function listSources(
-  { system, plan: { source } }: Test,
-  { versions: { binaries = [] }, faults }: RunReport,
-): CaseFacts['sources'] {
-  const store = system.kind === 'store' ? system : undefined;
-  const named = [...(system.kind === 'program' ? [system.command.path] : []), ...binaries.map(({ path }) => path)];
-  const client = source?.flag === 'client' && source.client === undefined ? [source.path] : [];
-  const paths = [...(projectOf(system)?.files ?? []), ...client, ...named.filter((path) => scriptName.test(path))];
-  const files = paths.flatMap((path) => {
-    const text = ignoreErrors(() => readFileSync(path, 'utf8'));
-    return text === null || text.length > maxFileBytes ? [] : [[basename(path), text] as const];
-  });
-  const wasCalled = (name: string): boolean =>
-    !name.startsWith('admin.') || faults.some(({ variant }) => name === `admin.${variant}`);
-  // To find a function in a file, search only for its first line. The rest of its source may differ from the file,
-  // because the module loader rewrites references to imports.
-  const functions = Object.entries(store?.sources?.() ?? {}).filter(
-    ([name, code]) => wasCalled(name) && !files.some(([, text]) => text.includes(code.split('\n', 1).join(''))),
-  );
-  return Object.fromEntries([...functions, ...files]);
+    return { ...launch, node, folder, fileNames, isRelative: hasRelativePath(launch) };
+  const { files: _, ...inImage } = launchNode(system, { ...context, directory: imageFolder });
+  return { ...inImage, node, folder: '', fileNames, image: launch.image ?? launch.build ?? '' };
 }

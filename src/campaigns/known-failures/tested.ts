@@ -54,8 +54,9 @@ export const listSettings = ({ options }: Tested): readonly string[] =>
 
 export const nameOf = (setting: string): string => setting.replace(/^(?:system|workload)\./, '').replace(/=.*/s, '');
 
+/** Masks the settings again, because an entry may have been saved when fewer names counted as secrets. */
 const identify = (tested: Tested): string =>
-  JSON.stringify([tested.system, tested.workload, listSettings(tested).toSorted()]);
+  JSON.stringify([tested.system, tested.workload, listSettings(tested).map(hideCredentials).toSorted()]);
 
 const hasSameFolders = (known: Tested, { folders = {} }: Tested): boolean =>
   listSettings(known)

@@ -8,7 +8,7 @@ import { deserialize, serialize } from 'node:v8';
 import { ignoreErrors } from '../../core/errors.ts';
 import { inResultsFolder } from '../../core/machine-error.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import { listPasswords } from '../../run/setup/list-passwords.ts';
+import { learnSecrets } from '../../run/setup/learn-secrets.ts';
 import { replayCommand } from '../../run/plan/command.ts';
 import { type Test, runName } from '../../run/plan/plan.ts';
 import { makeFolder } from '../../run/results/atomic-write.ts';
@@ -114,6 +114,8 @@ export class FirstRuns extends ScratchRuns {
     // command.
     const command =
       report.planCommand === undefined ? report.command : replayCommand(folder.name, program, customResultsFolder);
-    return { ...finished, folder, passwords: listPasswords(test), report: { ...report, name: folder.name, command } };
+    // Another thread has recorded the run, but this one writes its bug report.
+    learnSecrets(test);
+    return { ...finished, folder, report: { ...report, name: folder.name, command } };
   }
 }

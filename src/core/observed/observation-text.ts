@@ -1,4 +1,5 @@
 /** The wording of observations. */
+import { describeBlocked } from './blocked.ts';
 import { describeCircumstance } from './exits.ts';
 import { capitalize, formatCount, pluralize, withPeriod } from '../format.ts';
 import type { Observation, ObservationOf } from './observations.ts';
@@ -42,6 +43,7 @@ const texts: { readonly [Kind in Observation['kind']]: (observation: Observation
   'failed-service': ({ exit }) => exit,
 
   'environment-error': ({ message }) => message,
+  blocked: ({ attempts }) => describeBlocked(attempts),
   spin: ({ message }) => message,
   'external-pause': ({ node, at }) =>
     `${node} was paused by something other than harness (${(at / 1e9).toFixed(1)} s into the run).`,

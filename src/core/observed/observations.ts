@@ -11,6 +11,7 @@
  * from a node needs `redact`. Times are in nanoseconds.
  */
 import type { FailedAssertion, Property } from './assertions.ts';
+import type { BlockedAttempt } from './blocked.ts';
 import type { NodeExit } from './exits.ts';
 import type { NodeId } from '../ids.ts';
 import type { Json } from '../json.ts';
@@ -163,6 +164,8 @@ type EnvironmentFailure =
    */
   | { readonly kind: 'spin'; readonly node: string; readonly message: string }
   | { readonly kind: 'external-pause'; readonly node: NodeId; readonly at: Instant }
+  /** What the store or its client has tried to reach outside a confined run. Such a run either passes or has no verdict. */
+  | { readonly kind: 'blocked'; readonly attempts: readonly BlockedAttempt[] }
   /** The log in which a node records its suspicions cannot be read. */
   | { readonly kind: 'unreadable-log'; readonly node: NodeId; readonly error: string };
 

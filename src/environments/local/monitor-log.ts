@@ -3,7 +3,8 @@ import { createReadStream, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { BlockedAttempt, BlockedAttempts } from '../blocked-attempts.ts';
+import type { BlockedAttempt } from '../../core/observed/blocked.ts';
+import type { BlockedAttempts } from '../blocked-attempts.ts';
 
 /**
  * Returns a function that adds the attempts that have been logged since this call.

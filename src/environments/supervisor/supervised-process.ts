@@ -3,7 +3,7 @@ import { constants } from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
 import { getSystemErrorName } from 'node:util';
 import { type Instant, type Now, instant, milliseconds, plus } from '../../core/time.ts';
-import type { BlockedAttempt } from '../blocked-attempts.ts';
+import type { BlockedAttempt } from '../../core/observed/blocked.ts';
 import { dumpStacks, readIntervalMs } from '../os/stack-dump.ts';
 import {
   type ProgramDebugger,

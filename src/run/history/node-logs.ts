@@ -5,6 +5,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { messageOf } from '../../core/errors.ts';
 import { nodeId } from '../../core/ids.ts';
 import { type LogLine, logReader, maxLineLength } from '../../core/logs/log-lines.ts';
+import { maskValues } from '../../core/published-secrets.ts';
 import { redact } from '../../core/secrets.ts';
 import type { RunReport } from '../../report/run-report.ts';
 
@@ -59,7 +60,7 @@ export function createLogReader(
 }
 
 /** Redacts only the text of a parsed line, because a numeric password could also match digits of the timestamp. */
-const redactLine = (line: LogLine): LogLine => ({ ...line, text: redact(line.text) });
+const redactLine = (line: LogLine): LogLine => ({ ...line, text: maskValues(redact(line.text)) });
 
 const chunkBytes = 2 ** 20;
 

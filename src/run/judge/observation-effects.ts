@@ -48,6 +48,7 @@ const effects: { readonly [Kind in Observation['kind']]: Effect } = {
   'skipped-second-recovery': 'remark',
   'uncompared-replicas': 'remark',
 
+  blocked: 'console-only',
   'ignored-requests': 'console-only',
   'failed-service': 'console-only',
   'fell-behind': 'console-only',

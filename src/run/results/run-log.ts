@@ -3,6 +3,7 @@ import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { printableLines } from 'knossos-ts';
 import { ignoreErrors } from '../../core/errors.ts';
+import { maskValues } from '../../core/published-secrets.ts';
 import type { Progress } from '../drive/progress.ts';
 
 export interface RunLog {
@@ -18,7 +19,7 @@ export function fileLog(folder: () => string): RunLog {
   const write = (text: string): void => {
     // Start each further line with `|`. The text may quote a store's output, and CI systems run a line that starts with
     // `::` as a command, even if it is indented.
-    const entry = printableLines(text).replaceAll('\n', '\n| ');
+    const entry = printableLines(maskValues(text)).replaceAll('\n', '\n| ');
     // The disk may be full or the folder deleted. The journal reports that, so ignore the error here.
     ignoreErrors(() => appendFileSync(join(folder(), 'harness.log'), `${new Date().toISOString()} ${entry}\n`));
   };

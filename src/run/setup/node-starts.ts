@@ -10,7 +10,6 @@ import { describeServer } from '../../protocol/server-addresses.ts';
 import { launchNode, membersOf, projectOf } from '../../protocol/store-accessors.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
 import { type RunPlan, systemOptionsOf } from '../plan/plan.ts';
-import { isQuotable, readSource } from './source-files.ts';
 
 const usesPort = ({ client, command, environment, files }: NodeSetup): boolean =>
   JSON.stringify([command, environment, files]).includes(client.split(':')[1] ?? '');
@@ -49,25 +48,13 @@ function describeStart(system: StoreSystem, plan: RunPlan, node: NodeId, movesPo
   const context = { self: node, nodes, joins: false, options: systemOptionsOf(plan), life: 1, ...addresses };
   const folder = `/tmp/data/${node}`;
   const { command, environment = {}, files = {}, image, build } = launchNode(system, { ...context, directory: folder });
-  // The start command may name a local script, such as `server.py`. The reader of a bug report lacks it, so include a
-  // copy.
-  const scripts = new Map(
-    command.map(String).map((word) => {
-      const isLocal = (image ?? build) === undefined && !word.startsWith(folder) && !Object.hasOwn(files, word);
-      const text = isLocal ? readSource(word) : null;
-      return [word, text !== null && isQuotable(text) ? text : undefined];
-    }),
-  );
-  const copies = [...scripts].flatMap(([word, text]) => (text === undefined ? [] : [[basename(word), text] as const]));
   return {
     node,
     folder,
     client: addresses.clientOf(node),
-    command: command
-      .map(String)
-      .map((word) => (scripts.get(word) === undefined ? word : `${folder}/${basename(word)}`)),
+    command: command.map(String),
     environment: Object.fromEntries(Object.entries<unknown>(environment).map(([name, value]) => [name, String(value)])),
-    files: { ...Object.fromEntries(copies), ...files },
+    files,
     ...(image !== undefined && { image }),
     ...(build !== undefined && { build: basename(build) }),
   };

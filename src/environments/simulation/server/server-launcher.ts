@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { NodeId } from '../../../core/ids.ts';
 import type { NodeContext } from '../../../protocol/protocol.ts';
-import { projectOf } from '../../../protocol/store-accessors.ts';
+import { maskLaunch, projectOf } from '../../../protocol/store-accessors.ts';
 import type { NodeLaunch } from '../../../protocol/store-node.ts';
 import { ProgramLog } from '../program/program-log.ts';
 import { wakeTimer } from '../program/program-node.ts';
@@ -11,7 +11,7 @@ import { collectAssertions } from '../supervised-assertions.ts';
 import { supervise } from '../../supervisor/supervised-process.ts';
 import { eventKinds } from '../../supervisor/supervisor-channel.ts';
 import { ServerNode } from './server-node.ts';
-import type { BlockedAttempt } from '../../blocked-attempts.ts';
+import type { BlockedAttempt } from '../../../core/observed/blocked.ts';
 import type { Executable } from '../../environment.ts';
 import { type ServerLaunch, toContainerSettings } from './container/container.ts';
 import { imageFolder, listImageFiles } from './container/store-images.ts';
@@ -115,7 +115,9 @@ export class ServerLauncher {
   #buildCommand(node: NodeId, life: number): NodeLaunch {
     const { container, joined } = this.#parts.server(node);
     const upgradeFrom = this.#upgraded.has(node) ? undefined : this.#parts.deployment.upgradeFrom;
-    return this.#parts.clients.launch({ node, life, folder: container && imageFolder, joined, upgradeFrom });
+    const launch = this.#parts.clients.launch({ node, life, folder: container && imageFolder, joined, upgradeFrom });
+    maskLaunch(launch);
+    return launch;
   }
 
   #prepareLaunch(node: NodeId, life: number): ServerLaunch {

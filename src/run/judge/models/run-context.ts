@@ -6,8 +6,7 @@ import type { FindingReport } from '../../../report/run-report.ts';
 import type { LoggedFault } from '../../facts/fault-log.ts';
 import { type Test, scriptIn } from '../../plan/plan.ts';
 import { exceedsSurvival, whyMayStayDown } from '../../plan/survival.ts';
-import { describeSetup } from '../../setup/describe-setup.ts';
-import { hideInScript } from '../../setup/list-passwords.ts';
+import { describeSetup, hideInScript, listStarts } from '../../setup/describe-setup.ts';
 
 export function describeRun(
   test: Test,
@@ -26,6 +25,7 @@ export function describeRun(
     isScript: scriptIn(plan) !== undefined,
     timeout: plan.attemptTimeout,
     describeSetup: () => describeSetup(test),
+    listStarts: () => listStarts(test),
     hideInScript: (script, steps) => hideInScript(test, script, steps),
   };
 }

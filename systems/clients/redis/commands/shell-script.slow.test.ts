@@ -113,21 +113,22 @@ test.each([
   expect(exitCode).toBe(code);
 });
 
-const ownStart = (conf: string) => ({
+const ownStart = (folder: string) => ({
   node: 'n1',
   folder: '/tmp/data/n1',
   client: '127.0.0.1:7701',
-  command: ['redis-server', '/tmp/data/n1/my.conf'],
+  command: ['redis-server', '--bind', '127.0.0.1', '--port', '7701', '--save', '', '--dir', folder],
   environment: {},
-  files: { 'my.conf': `bind 127.0.0.1\nport 7701\nsave ''\n${conf}\n` },
+  files: {},
 });
 
 test.each([
-  ['its own settings, which lose the key', ownStart('dir /tmp/data/n1'), 1],
-  ['plain settings, because it names another folder', ownStart('dir /var/lib/other'), 0],
+  ['its own settings, which lose the key', ownStart('/tmp/data/n1'), 1],
+  ['plain settings, because it names another folder', ownStart('/var/lib/other'), 0],
+  ['plain settings, because it needs a file', { ...ownStart('/tmp/data/n1'), files: { 'my.conf': '' } }, 0],
   [
     'plain settings, which prove nothing about another image',
-    { ...ownStart(''), command: [], files: {}, image: 'kvrocks' },
+    { ...ownStart(''), command: [], image: 'kvrocks' },
     125,
   ],
 ])('the script starts a node with %s', async (_, start, code) => {
