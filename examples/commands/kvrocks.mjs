@@ -22,7 +22,14 @@ export default defineStore({
   // The script of a bug report can repeat a command with flags, but not one that needs a configuration file.
   command: ({ folder, client }) => {
     const [bind, port] = client.split(':');
-    const settings = { bind, port, dir: folder, 'log-dir': 'stdout', workers: '2', 'rocksdb.write_options.sync': 'yes' };
+    const settings = {
+      bind,
+      port,
+      dir: folder,
+      'log-dir': 'stdout',
+      workers: '2',
+      'rocksdb.write_options.sync': 'yes',
+    };
     return ['kvrocks', ...Object.entries(settings).flatMap(([name, value]) => [`--${name}`, value])];
   },
   admin: { compact },

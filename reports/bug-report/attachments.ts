@@ -12,10 +12,14 @@ export function describeAttachments({ definingFiles, starts }: Attachable): read
   const items = [
     ...(definingFiles.length === 0
       ? []
-      : [`- The files that define the test: ${joinNames(definingFiles.map(codeSpan))}, and those that they import or run.`]),
+      : [
+          `- The files that define the test: ${joinNames(definingFiles.map(codeSpan))}, and those that they import or run.`,
+        ]),
     ...(nodeFiles.length === 0
       ? []
-      : [`- The files that a node needs in its folder before it starts: ${joinNames(nodeFiles.map(codeSpan))}. The run's folder has them in \`nodes/NAME/data\`, with the paths and addresses of the run.`]),
+      : [
+          `- The files that a node needs in its folder before it starts: ${joinNames(nodeFiles.map(codeSpan))}. The run's folder has them in \`nodes/NAME/data\`, with the paths and addresses of the run.`,
+        ]),
   ];
   const advice = 'This report quotes no files. Before you send it, remove the passwords from these, and attach them:';
   return items.length === 0 ? [] : ['## Files to attach', advice, items.join('\n')];

@@ -97,10 +97,7 @@ function formatNetworkReport(facts: NetworkBugFacts): string {
     '## Steps',
     ...describeStarts(facts),
     `These are the calls of the test's clients (\`process N\`), and the messages of the services without their data. \`←\` marks the reply to a request. ${requestCaveat}`,
-    codeBlock(
-      formatRequest(request, limits.minFolded).map(hideKnownSecrets),
-      'text',
-    ),
+    codeBlock(formatRequest(request, limits.minFolded).map(hideKnownSecrets), 'text'),
     ...Array.from(
       effects,
       (effect) => `To inject the fault by hand, put a TCP proxy between the two hosts, and ${recipes[effect]}.`,
@@ -141,8 +138,7 @@ function formatDiskReport(facts: DiskBugFacts): string {
     textBlock(listSteps(facts)),
     '## The disk call',
     `The calls of ${hit.node} that change the disk, around the fault, with paths in its ${facts.starts.some(({ folder }) => folder === '') ? 'container' : 'data folder'}:`,
-    textBlock(around.map((call) => `${formatExactTime(call.at)}  ${describeCall(call)}`),
-    ),
+    textBlock(around.map((call) => `${formatExactTime(call.at)}  ${describeCall(call)}`)),
     ...(frames.length === 0 ? [] : ['The stack of the call, innermost first:', textBlock(frames)]),
     ...describeLogs(facts),
     '## Injecting the fault with strace',

@@ -103,10 +103,7 @@ function describeRace(race: RaceEvidence): readonly string[] {
   ];
 }
 
-function describeResult(
-  { models, findings, incidents, outcome }: Run,
-  { rule }: CommandSteps,
-): readonly string[] {
+function describeResult({ models, findings, incidents, outcome }: Run, { rule }: CommandSteps): readonly string[] {
   const refutation = models.find(({ valid }) => valid === false)?.refutation;
   // If a node crashed, quote the description of the crash, because it ends with the last lines of the node's log.
   const crash = findings.find(({ kind }) => exitFindings.includes(kind));
@@ -159,16 +156,14 @@ function describeStarts({ starts }: StoreSetup): readonly string[] {
   const all = JSON.stringify(starts);
   const notes = [
     'Start each node in a shell of its own. The run itself had other folders and addresses.',
-    ...(starts.some(({ fileNames }) => fileNames.length > 0) ? ["First put the attached files into each node's folder."] : []),
+    ...(starts.some(({ fileNames }) => fileNames.length > 0)
+      ? ["First put the attached files into each node's folder."]
+      : []),
     ...(all.includes('[redacted]') ? ['Replace `[redacted]` with a secret of your own.'] : []),
     ...(/\$\{\w+\}/.test(all) ? ['`${NAME}` stands for the value of that environment variable.'] : []),
     ...(all.includes('/path/to/') ? ['Replace `/path/to/` with the place of that file on your machine.'] : []),
   ];
-  return [
-    '## Setup',
-    notes.join(' '),
-    ...formatCommands(starts),
-  ];
+  return ['## Setup', notes.join(' '), ...formatCommands(starts)];
 }
 
 const folderMark = '@FOLDER@';

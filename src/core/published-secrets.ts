@@ -74,7 +74,8 @@ function compile(): NonNullable<typeof compiled> {
   // The longest value comes first, because a URL contains its password.
   const values = [...masks.keys()].toSorted((one, other) => other.length - one.length);
   const toPattern = (value: string): string => {
-    const parts = value.length > maxPartLength ? (value.match(/.{500,1000}(?=.{500}|$)/gs) ?? []) : listEncodings(value);
+    const parts =
+      value.length > maxPartLength ? (value.match(/.{500,1000}(?=.{500}|$)/gs) ?? []) : listEncodings(value);
     // A shell and SQL each have their own way to escape a single quote.
     const quoted = [String.raw`'\''`, "''"].map((quote) => (parts[0] as string).replaceAll("'", quote));
     return `(${[...new Set([...parts, ...quoted])].map(matchSecret).join('|')})`;

@@ -111,7 +111,9 @@ export const listSettings = (members: readonly Started[]): readonly (readonly [n
     const flags = [words.join(' '), ...Object.values(environment)]
       .flatMap((text) => [...text.matchAll(flagPattern)])
       .map(([, name = '', ...values]) => [`--${name}`, values.join('')] as const);
-    return [...Object.entries(environment), ...flags].filter(([, value]) => !/^(?:yes|no|true|false|[01])$/i.test(value));
+    return [...Object.entries(environment), ...flags].filter(
+      ([, value]) => !/^(?:yes|no|true|false|[01])$/i.test(value),
+    );
   });
 
 /** Returns the values that the members' variables and flags declare as secrets. They are removed from histories too. */

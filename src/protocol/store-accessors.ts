@@ -49,7 +49,9 @@ export const isBuiltIn = (system: System): boolean =>
 
 /** Keeps a node's named secrets out of its logs. A definition may generate them anew in each process that loads it. */
 export function maskLaunch({ command, environment = {} }: NodeLaunch): void {
-  const variables = Object.fromEntries(Object.entries<unknown>(environment).map(([name, value]) => [name, String(value)]));
+  const variables = Object.fromEntries(
+    Object.entries<unknown>(environment).map(([name, value]) => [name, String(value)]),
+  );
   addMaskedValues(maskSettings(listSettings([{ command: command.map(String), environment: variables }])));
 }
 

@@ -26,10 +26,9 @@ export const hideKnownSecrets = (text: string): string => redact(maskValues(reda
 
 /** Masks the known secrets, and each value whose name or format reveals a credential, such as `token=abc`. */
 export const hideSecrets = (text: string): string =>
-  hideCredentials(maskValues(redactDistinct(text)).replaceAll(sentinelPassword, `$1${mask}`).replaceAll(notSecret, `${guard}$&`)).replaceAll(
-    guard,
-    '',
-  );
+  hideCredentials(
+    maskValues(redactDistinct(text)).replaceAll(sentinelPassword, `$1${mask}`).replaceAll(notSecret, `${guard}$&`),
+  ).replaceAll(guard, '');
 
 /** Whether a path is in a folder that every machine has, such as `/etc`, or in a node's folder under `/tmp/data`. */
 const isCommonPath = (path: string): boolean =>

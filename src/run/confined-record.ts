@@ -46,8 +46,7 @@ export async function recordConfined(
     else if (report.kind === 'secrets') {
       addSecrets(report.secrets);
       addMaskedValues(report.masked);
-    }
-    else if (report.kind === 'progress') {
+    } else if (report.kind === 'progress') {
       files?.log.follow(report.progress);
       settings.onProgress?.(report.progress);
     } else if (report.kind === 'started') {

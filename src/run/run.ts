@@ -59,11 +59,7 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
     return {
       ...finished,
       inputs,
-      warnings: [
-        ...warnings,
-        ...finished.warnings,
-        ...undeleted,
-      ],
+      warnings: [...warnings, ...finished.warnings, ...undeleted],
       saveError: saveError ?? finished.saveError,
     };
   } catch (error) {

@@ -100,22 +100,34 @@ describe('the workload commands', needs(whyNoEngine), () => {
     expect([code, out + err]).toEqual([0, expect.stringContaining(`${outside.host}:${outside.port} by relay`)]);
   });
 
-  it('blocks a Compose project that forwards to a server outside, even to an empty one', needs(whyNoNamespaces()), async () => {
-    await using outside = await startOutside();
-    using project = await copyExample('kv');
-    const forward = `net.createServer((near) => stream.pipeline(near, net.connect(${outside.port}, '${outside.host}'), near, () => {})).listen(6379)`;
-    const services = { db: { image: '${NODE_IMAGE}', entrypoint: ['node', '-e', forward] } };
-    const refusal = { code: 254, err: expect.stringContaining(`blocked a connection to ${outside.host}:${outside.port}`) };
-    expect(await testProject(project, services, 'db:6379')).toMatchObject(refusal);
-    expect(await testProject(project, { ...services, other: services.db })).toMatchObject(refusal);
-    expect(await outside.send('keys', '*')).toBe('');
-  });
+  it(
+    'blocks a Compose project that forwards to a server outside, even to an empty one',
+    needs(whyNoNamespaces()),
+    async () => {
+      await using outside = await startOutside();
+      using project = await copyExample('kv');
+      const forward = `net.createServer((near) => stream.pipeline(near, net.connect(${outside.port}, '${outside.host}'), near, () => {})).listen(6379)`;
+      const services = { db: { image: '${NODE_IMAGE}', entrypoint: ['node', '-e', forward] } };
+      const refusal = {
+        code: 254,
+        err: expect.stringContaining(`blocked a connection to ${outside.host}:${outside.port}`),
+      };
+      expect(await testProject(project, services, 'db:6379')).toMatchObject(refusal);
+      expect(await testProject(project, { ...services, other: services.db })).toMatchObject(refusal);
+      expect(await outside.send('keys', '*')).toBe('');
+    },
+  );
 
   it('refuses a read-only mount that contains a socket', async () => {
     const outside = await createOutside();
     using project = await copyExample('redis-sentinel');
-    const services = { db: { image: '${REDIS_IMAGE}', entrypoint: ['redis-server'], volumes: [`${outside.folder}:/host:ro`] } };
-    expect(await testProject(project, services, 'db:6379')).toMatchObject({ code: 254, err: expect.stringContaining(outside.socket) });
+    const services = {
+      db: { image: '${REDIS_IMAGE}', entrypoint: ['redis-server'], volumes: [`${outside.folder}:/host:ro`] },
+    };
+    expect(await testProject(project, services, 'db:6379')).toMatchObject({
+      code: 254,
+      err: expect.stringContaining(outside.socket),
+    });
   });
 
   it('refuses a client that ignores its address, even if it connects only when it is called', async () => {

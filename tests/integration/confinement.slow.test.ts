@@ -13,7 +13,10 @@ describe('a run of races', needs(whyNoServers), () => {
       err: expect.stringContaining(`blocked a connection to 127.0.0.1:${outside.port}`),
     });
     expect(outside.state()).toEqual(untouched);
-    expect(await project.harness('check')).toMatchObject({ code: 254, err: expect.stringContaining('harness blocked') });
+    expect(await project.harness('check')).toMatchObject({
+      code: 254,
+      err: expect.stringContaining('harness blocked'),
+    });
   });
 
   it('names the file that a simulated node tries to delete', async () => {

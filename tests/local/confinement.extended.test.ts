@@ -9,14 +9,39 @@ type Way = readonly [title: string, place: 'node' | 'client', code: string, targ
 const ways: readonly Way[] = [
   ['a port on localhost', 'node', `await send(port, 'localhost')`, ({ port }) => `:${port}`],
   ['a Unix socket', 'node', 'await send(socket)', ({ socket }) => socket],
-  ['a link to a socket', 'node', `fs.symlinkSync(socket, '/tmp/link'); await send('/tmp/link')`, ({ socket }) => socket],
+  [
+    'a link to a socket',
+    'node',
+    `fs.symlinkSync(socket, '/tmp/link'); await send('/tmp/link')`,
+    ({ socket }) => socket,
+  ],
   ['a host name', 'node', `await send(5432, 'db.harness.invalid')`, () => 'the host db.harness.invalid'],
   ['a file', 'node', `fs.writeFileSync(file, '')`, ({ file }) => file],
-  ['a link to a folder', 'node', `fs.symlinkSync(folder, data + '/db'); fs.unlinkSync(data + '/db/orders.db')`, () => '/db/orders.db'],
-  ['a SQLite file', 'node', `new (await import('node:sqlite')).DatabaseSync(file).exec('CREATE TABLE t (a)')`, ({ file }) => file],
+  [
+    'a link to a folder',
+    'node',
+    `fs.symlinkSync(folder, data + '/db'); fs.unlinkSync(data + '/db/orders.db')`,
+    () => '/db/orders.db',
+  ],
+  [
+    'a SQLite file',
+    'node',
+    `new (await import('node:sqlite')).DatabaseSync(file).exec('CREATE TABLE t (a)')`,
+    ({ file }) => file,
+  ],
   ['a port on localhost', 'client', `await send(port, '127.0.0.1')`, ({ port }) => `127.0.0.1:${port}`],
-  ['a port, from a subprocess', 'client', `child.execSync('redis-cli -p ' + port + ' flushall')`, ({ port }) => `:${port}`],
-  ['a socket, from a subprocess', 'client', `child.execSync('redis-cli -s ' + socket + ' flushall')`, ({ socket }) => socket],
+  [
+    'a port, from a subprocess',
+    'client',
+    `child.execSync('redis-cli -p ' + port + ' flushall')`,
+    ({ port }) => `:${port}`,
+  ],
+  [
+    'a socket, from a subprocess',
+    'client',
+    `child.execSync('redis-cli -s ' + socket + ' flushall')`,
+    ({ socket }) => socket,
+  ],
 ];
 
 describe.for(['test --env local', 'test --env sim', 'explore --seeds 1'])('%s', (command) => {
@@ -63,9 +88,15 @@ describe('on local processes', () => {
     using project = defineReaching(outside, 'node', `fs.writeFileSync(file, '')`);
     const forbid = 'echo 0 >/proc/sys/user/max_user_namespaces; echo 0 >/proc/sys/user/max_net_namespaces';
     const run = (flags: string) =>
-      project.shell(`HARNESS_CONTROL_CONTAINER=never unshare -Ur sh -c '${forbid}; exec node_modules/.bin/harness ${flags}'`);
+      project.shell(
+        `HARNESS_CONTROL_CONTAINER=never unshare -Ur sh -c '${forbid}; exec node_modules/.bin/harness ${flags}'`,
+      );
     const remedy = expect.stringContaining('sudo sysctl user.max_user_namespaces=15000');
-    expect(await run('test --system ./store.mjs --workload races --env local')).toMatchObject({ code: 254, out: '', err: remedy });
+    expect(await run('test --system ./store.mjs --workload races --env local')).toMatchObject({
+      code: 254,
+      out: '',
+      err: remedy,
+    });
     expect(outside.state()).toEqual(untouched);
     expect((await run('doctor --env local')).out).toContain('cannot be cut off');
     expect((await run('test --system redis --node-count 1 --workload races --env local --set rounds=1')).code).toBe(0);

@@ -92,7 +92,10 @@ async function collectCaseFacts(
   });
   const shell = realpathSync('/bin/sh');
   const { binaries = [] } = report.versions;
-  const programs = [...(test.system.kind === 'program' ? [test.system.command.path] : []), ...binaries.map(({ path }) => path)];
+  const programs = [
+    ...(test.system.kind === 'program' ? [test.system.command.path] : []),
+    ...binaries.map(({ path }) => path),
+  ];
   const scripts = programs.filter((path) => scriptName.test(path)).map((path) => basename(path));
   return {
     report,

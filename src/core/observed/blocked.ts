@@ -14,7 +14,9 @@ const maxNamed = 5;
 const actions = { connection: 'a connection to', lookup: 'a lookup of the host', write: 'a change of' } as const;
 
 export function describeBlocked(attempts: readonly BlockedAttempt[]): string {
-  const named = attempts.slice(0, maxNamed).map(({ kind, target, by }) => `${actions[kind]} ${target}${by ? ` by ${by}` : ''}`);
+  const named = attempts
+    .slice(0, maxNamed)
+    .map(({ kind, target, by }) => `${actions[kind]} ${target}${by ? ` by ${by}` : ''}`);
   const others = attempts.length > maxNamed ? [`${attempts.length - maxNamed} more`] : [];
   return `harness blocked ${joinNames([...named, ...others])}, because the workload deletes data and must stay inside its run.`;
 }

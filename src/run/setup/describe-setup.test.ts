@@ -51,7 +51,10 @@ test("a value of harness's environment is replaced by its name, and a named secr
 
 test("the values in a Compose project's .env are masked, whatever its line ends", () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'store-setup-'));
-  writeFileSync(join(folder.path, '.env'), '\uFEFFFIRST=made-up-first-1\r\n\r\n# note\r\nexport SECOND="made-up-second-2"\r\n');
+  writeFileSync(
+    join(folder.path, '.env'),
+    '\uFEFFFIRST=made-up-first-1\r\n\r\n# note\r\nexport SECOND="made-up-second-2"\r\n',
+  );
   describe({ kind: 'compose', project: { files: [join(folder.path, 'compose.yaml')], services: [] }, nodes: [] });
   expect(maskValues('made-up-first-1 made-up-second-2')).toBe('${FIRST} ${SECOND}');
 });

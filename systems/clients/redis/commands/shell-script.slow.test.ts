@@ -126,11 +126,7 @@ test.each([
   ['its own settings, which lose the key', ownStart('/tmp/data/n1'), 1],
   ['plain settings, because it names another folder', ownStart('/var/lib/other'), 0],
   ['plain settings, because it needs a file', { ...ownStart('/tmp/data/n1'), files: { 'my.conf': '' } }, 0],
-  [
-    'plain settings, which prove nothing about another image',
-    { ...ownStart(''), command: [], image: 'kvrocks' },
-    125,
-  ],
+  ['plain settings, which prove nothing about another image', { ...ownStart(''), command: [], image: 'kvrocks' }, 125],
 ])('the script starts a node with %s', async (_, start, code) => {
   const { exitCode } = await runScript(await findPort(), [write, dump, ...fault('stop'), dump], { starts: [start] });
   expect(exitCode).toBe(code);
