@@ -18,7 +18,7 @@ export interface OwnNetwork {
 
 /** The match `hashlimit` is used only because it keeps a table of the destinations that it has seen. */
 const table = 'harness';
-const remember = `-m hashlimit --hashlimit-name ${table} --hashlimit-mode dstip,dstport --hashlimit-upto 1/day --hashlimit-htable-expire 2000000000`;
+const remember = `-m hashlimit --hashlimit-name ${table} --hashlimit-mode dstip,dstport --hashlimit-upto 1/second --hashlimit-htable-expire 2000000000`;
 
 export async function cutOff(flavour: string, { subnet, gateway, clientPorts }: OwnNetwork): Promise<void> {
   const restore = (lines: readonly string[]): Promise<string> =>
