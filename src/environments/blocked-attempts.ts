@@ -10,6 +10,8 @@ export class BlockedAttempts {
   readonly #attempts = new Map<string, BlockedAttempt>();
   readonly #loopback = new Map<number, BlockedAttempt>();
   readonly #ownPorts = new Set<number>();
+  /** Adds the latest attempts. Set by an environment that learns of them only by asking. */
+  collect: (() => Promise<void>) | undefined;
 
   add(attempt: BlockedAttempt): void {
     // A name without a dot is that of a node or a service, which the run itself may lack.

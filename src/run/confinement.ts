@@ -1,7 +1,10 @@
 /** Decides where a run is confined, and what a blocked attempt means for its verdict. */
+import type { HistoryEvent } from 'knossos-ts';
 import { BlockedError, UnsupportedError, UsageError } from '../core/errors.ts';
 import { type BlockedAttempt, describeBlocked } from '../core/observed/blocked.ts';
+import { describeObservation } from '../core/observed/observation-text.ts';
 import { ofKind } from '../core/observed/observations.ts';
+import type { BlockedAttempts } from '../environments/blocked-attempts.ts';
 import type { Environment, MachineLimitation } from '../environments/environment.ts';
 import { isBuiltIn } from '../protocol/store-accessors.ts';
 import type { System } from '../protocol/system.ts';
@@ -88,6 +91,28 @@ export function requireUnaffected({ events, test }: Recording, { exitCode, headl
   throw new BlockedError(
     `${describeBlocked(attempts)}\nThe run did not pass, and that may be the cause, so it has no verdict. Otherwise it would be: ${headline}\n${advise(attempts)}`,
   );
+}
+
+/**
+ * A run whose cluster is not ready at the start can no longer pass, so a blocked attempt already decides its result.
+ * Ending it there saves the minutes that it would wait for a recovery and for the final reads.
+ */
+export class BlockedStart {
+  readonly #stop = new AbortController();
+  /** Its reason is the UsageError that ends the run. */
+  readonly signal: AbortSignal = this.#stop.signal;
+  #isChecked = false;
+
+  /** Only the first call, at the start of the main phase, has an effect. */
+  async check(events: readonly HistoryEvent[], attempts: BlockedAttempts, system: System): Promise<void> {
+    if (this.#isChecked) return;
+    this.#isChecked = true;
+    const [unready] = ofKind(observationsIn(marksOf(events)), 'not-ready');
+    if (unready === undefined) return;
+    await attempts.collect?.();
+    if (listRelevant(attempts.list(), system).length > 0)
+      this.#stop.abort(new UsageError(describeObservation(unready)));
+  }
 }
 
 /** Starts the message of a failed start with the attempts that may have caused it. */

@@ -13,7 +13,7 @@ import type { Cluster, Deployment, Environment } from '../environments/environme
 import { crashOf, isMessageFault, isThreadStall } from '../environments/faults.ts';
 import { setAssertionsEnabled } from '../protocol/assertion.ts';
 import { StoreTiming } from '../protocol/store-timing.ts';
-import { addBlocked, listRelevant } from './confinement.ts';
+import { BlockedStart, addBlocked, listRelevant } from './confinement.ts';
 import { drive } from './drive/driver.ts';
 import { type Progress, describeProgress } from './drive/progress.ts';
 import { saveStacks } from './explain/stacks/run-stacks.ts';
@@ -155,6 +155,7 @@ async function deployAndDrive(
     const setup = (performance.now() - startTime) / 1000;
     const test = (await completed?.()) ?? planned;
     log.write(`${plan.nodes.length} ${plan.nodes.length === 1 ? 'node is' : 'nodes are'} up`);
+    const blockedStart = new BlockedStart();
     await drive({
       test,
       cluster,
@@ -165,14 +166,17 @@ async function deployAndDrive(
       cut: settings.cut,
       omitsClockFaults: settings.omitsClockFaults,
       remarks: found?.remarks,
-      signal,
+      signal: blocked === undefined ? signal : AbortSignal.any([signal, blockedStart.signal]),
       onProgress: (progress) => {
+        if (blocked !== undefined && progress.phase === 'main')
+          void blockedStart.check(journal.events, blocked, test.system);
         const { ok, fail, info } = (latest = progress).counts;
         limitHeapGrowth(2 * (ok + fail + info));
         log.follow(progress);
         settings.onProgress?.(progress);
       },
     });
+    blockedStart.signal.throwIfAborted();
     const listsBinaries = settings.hashesBinaries ?? (folder !== null && journal.failure === null);
     if (listsBinaries) await addBinaries(cluster, plan, files);
     if (folder !== null && !signal.aborted) warnings.push(...(await saveStacks(cluster, journal.events, folder)));

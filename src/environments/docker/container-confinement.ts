@@ -28,6 +28,7 @@ export class ContainerConfinement {
     this.#context = context;
     this.#blocked = blocked;
     this.#containers = containers;
+    blocked.collect = () => this.#collect();
   }
 
   /** May be called repeatedly. */
@@ -56,7 +57,7 @@ export class ContainerConfinement {
   };
 
   /** Adds the connections that the containers have tried. A sidecar that is gone has none to report. */
-  async collectBlocked(): Promise<void> {
+  async #collect(): Promise<void> {
     if (this.#cut === undefined) return;
     for (const [by, sidecar] of this.#containers.listSidecars())
       for (const target of await sidecar.listBlocked().catch(() => []))

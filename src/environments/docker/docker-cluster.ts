@@ -121,7 +121,7 @@ export class ContainerPlatform implements NodePlatform {
     this.cleanupSteps = [
       // Set the flag first, so that no more sidecars start while the nodes' data is saved.
       () => (this.#closing = true),
-      () => confinement?.collectBlocked(),
+      () => deployment.blocked?.collect?.(),
       () => this.#containers.stop?.(),
       async () =>
         deployment.directory === null ? null : await saveData(await this.#dataFolders(), deployment.directory),

@@ -160,7 +160,16 @@ const tables = ['nft', 'legacy'].flatMap((kind) => ['', '-restore', '-save'].map
 /** The program names used by old versions of iptables, and by distributions that ship only one variant. */
 const plainTables = ['iptables', 'iptables-restore', 'iptables-save'];
 /** The iptables extensions that the harness's rules use, and a few more that are useful for inspecting a sidecar. */
-const extensions = ['xt_standard', 'xt_tcp', 'xt_udp', 'xt_statistic', 'xt_comment', 'xt_multiport', 'ipt_REJECT'];
+const extensions = [
+  'xt_standard',
+  'xt_tcp',
+  'xt_udp',
+  'xt_statistic',
+  'xt_comment',
+  'xt_multiport',
+  'xt_hashlimit',
+  'ipt_REJECT',
+];
 
 /** Returns the build context entries that copy this machine's tc, iptables and shell into the image. */
 export async function hostTools(docker: DockerFolder): Promise<readonly ContextEntry[]> {

@@ -5,7 +5,7 @@
  * Docker's `internal` networks are no alternative. That setting cannot change after the start, and a project may
  * download packages while it starts. With older engines, such a network also still reaches this machine.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { runTool } from '../../real/run-tool.ts';
 
 export interface OwnNetwork {
@@ -21,8 +21,6 @@ const table = 'harness';
 const remember = `-m hashlimit --hashlimit-name ${table} --hashlimit-mode dstip,dstport --hashlimit-upto 1/second --hashlimit-htable-expire 2000000000`;
 
 export async function cutOff(flavour: string, { subnet, gateway, clientPorts }: OwnNetwork): Promise<void> {
-  const restore = (lines: readonly string[]): Promise<string> =>
-    runTool(`${flavour}-restore`, ['--noflush', '--wait'], `*filter\n${lines.join('\n')}\nCOMMIT\n`);
   const rules = [
     '-o lo -j RETURN',
     // The client's connections come through a published port or from the gateway, and must get their replies.
@@ -33,20 +31,20 @@ export async function cutOff(flavour: string, { subnet, gateway, clientPorts }: 
     `-d ${gateway} -j BLOCKED`,
     `! -d ${subnet} -j BLOCKED`,
   ];
-  await restore([
+  const lines = [
+    '*filter',
     ':BLOCKED - [0:0]',
+    // Remember new connections and those that send data, but not one that only closes.
+    ...['SYN', 'PSH'].map((flag) => `-A BLOCKED -p tcp --tcp-flags ${flag} ${flag} ${remember}`),
     '-A BLOCKED -p tcp -j REJECT --reject-with tcp-reset',
     '-A BLOCKED -j REJECT',
     ...rules.map((rule) => `-A OUTPUT ${rule}`),
-  ]);
-  // Remember new connections and those that send data, but not one that only closes. A kernel may lack this match.
-  await restore(['SYN', 'PSH'].map((flag) => `-I BLOCKED -p tcp --tcp-flags ${flag} ${flag} ${remember}`)).catch(
-    () => null,
-  );
+    'COMMIT\n',
+  ];
+  await runTool(`${flavour}-restore`, ['--noflush', '--wait'], lines.join('\n'));
 }
 
 /** Returns the `host:port` of each TCP connection that the rules have stopped. */
 export function listBlocked(): readonly string[] {
-  const path = `/proc/net/ipt_hashlimit/${table}`;
-  return existsSync(path) ? (readFileSync(path, 'utf8').match(/(?<=->)\S+/g) ?? []) : [];
+  return readFileSync(`/proc/net/ipt_hashlimit/${table}`, 'utf8').match(/(?<=->)\S+/g) ?? [];
 }
