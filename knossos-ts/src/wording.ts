@@ -32,6 +32,9 @@ function formatted(number: number, decimals: number): string {
 /** Formats an instant of the run as seconds with four decimals. */
 export const instant = (nanoseconds: number): string => `${(nanoseconds / 1e9).toFixed(4)} s`;
 
+/** Whether two instants would look equal, as they do if a file's times have no unit and count as nanoseconds. */
+export const lookEqual = (one: number, other: number): boolean => instant(one) === instant(other);
+
 /** Joins items into an English list: `a`, `a and b`, `a, b and c`. */
 export const listed = (items: readonly string[]): string =>
   items.length < 2 ? (items[0] ?? '') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;

@@ -46,6 +46,7 @@ it('an invalid schedule is rejected', async () => {
   );
   const kill = (node: string): string =>
     `{"faults": [{"fault": {"kind": "kill", "nodes": ["${node}"]}, "begunAt": 1000000000}]}`;
+  expect(await reject(kill('n1').replace('kill', 'crash'))).toMatch(/its kind to be .*"kill".*, found "crash"/);
   expect(await reject(kill('n9'))).toMatchInlineSnapshot(
     `"faults.json targets node n9, but the node count is 3. Set --node-count."`,
   );

@@ -7,7 +7,7 @@ import type { ForcedOrder } from '../verdict.ts';
 import type { ValueIndex } from './value-index.ts';
 import { phrase } from '../data-types/phrase.ts';
 import { createNamer } from './phrases.ts';
-import { capitalize, duration, instant } from '../wording.ts';
+import { capitalize, duration, instant, lookEqual } from '../wording.ts';
 
 /**
  * The maximum number of pairs to list, because a longer list would not help the reader. If a proof has more than this
@@ -45,7 +45,9 @@ function* realTime(operations: readonly Operation[], words: Words | undefined): 
     for (const after of operations) {
       // If another operation lies entirely between the two, their order follows by transitivity.
       if (before.returned >= after.called || firstReturn < after.called) continue;
-      const why = `${capitalize(name(before))} finished at ${instant(before.completedAt)}; ${name(after)} started at ${instant(after.invokedAt)}${later(after.invokedAt - before.completedAt)}.`;
+      const why = lookEqual(before.completedAt, after.invokedAt)
+        ? `${capitalize(name(before))} finished before ${name(after)} started.`
+        : `${capitalize(name(before))} finished at ${instant(before.completedAt)}; ${name(after)} started at ${instant(after.invokedAt)}${later(after.invokedAt - before.completedAt)}.`;
       yield { before: before.id, after: after.id, rule: 'real-time', why };
     }
   }
@@ -61,7 +63,9 @@ function* readsFrom(valueIndex: ValueIndex, operations: readonly Operation[]): G
     if (writer === undefined || others.length > 0 || writer === after || !operations.includes(writer)) continue;
     const source = observedValue(writer);
     if (source !== undefined && sameValue(source, seen)) continue;
-    const why = `Only the ${phrase(writer, 'noun')}, invoked at ${instant(writer.invokedAt)}, can have produced ${showValue(seen)}; the ${phrase(after, 'noun')} saw it by ${instant(after.completedAt)}.`;
+    const why = lookEqual(writer.invokedAt, after.completedAt)
+      ? `Only the ${phrase(writer, 'noun')} can have produced ${showValue(seen)}, which the ${phrase(after, 'noun')} saw.`
+      : `Only the ${phrase(writer, 'noun')}, invoked at ${instant(writer.invokedAt)}, can have produced ${showValue(seen)}; the ${phrase(after, 'noun')} saw it by ${instant(after.completedAt)}.`;
     yield { before: writer.id, after: after.id, rule: 'reads-from', why };
   }
 }

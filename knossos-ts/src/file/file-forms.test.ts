@@ -96,6 +96,7 @@ test('a folder or a link to one is resolved to the history in it, and errors nam
   );
 });
 
+const notUtf8 = 'found a character that is not UTF-8; save the history as UTF-8';
 const notText =
   'expected text in UTF-8, or in UTF-16 with a byte order mark, found another encoding, a zero byte or a binary file; save the history as UTF-8, or unpack it if it is in an archive. If Jepsen wrote it, use the history.edn or history.txt next to it';
 
@@ -105,7 +106,12 @@ describe('a file that is not a history is refused, with advice', () => {
   tar.write('store/history.edn');
   tar.write('ustar', 257);
   test.each<[string, Uint8Array | string, string]>([
-    ['a legacy code page', Buffer.from(lines, 'latin1'), notText],
+    ['a legacy code page', Buffer.from(`\n\n${lines.replace('{', '{"é":0,')}`, 'latin1'), `Line 3: ${notUtf8}`],
+    [
+      'a legacy code page, far down',
+      Buffer.from(`${lines}${`${' '.repeat(1023)}\n`.repeat(2000)}é\n`.replace(/é(?=.)/g, 'e'), 'latin1'),
+      `Line ${lines.split('\n').length + 2000}: ${notUtf8}`,
+    ],
     ['UTF-16 without a byte order mark', utf16(lines.replaceAll('é', 'e')), notText],
     ['UTF-32', Buffer.from('fffe00007b000000', 'hex'), notText],
     ['UTF-16 with half of a surrogate pair', utf16(`\uFEFF${lines.replaceAll('é', '\uD800')}`), notText],

@@ -225,3 +225,70 @@ test('the checks with ignored fields share one time limit, after which the viola
 
   expect(codes).toContain('late');
 });
+
+describe('records of whole operations', () => {
+  test('without an end time are refused with that cause', async () => {
+    const { code, err } = await check('[{"kind": "write", "value": 4, "invoke": 0, "response": 1}]');
+    expect([code, err]).toEqual([254, expect.stringContaining('no record has an end time')]);
+  });
+
+  test.for([
+    ['plum', 0],
+    ['', 2],
+  ] as const)('test sequential consistency only if an early dequeue of "%s" sees an update', async ([value, code]) => {
+    const text = table('client,op,value,start,end', `1,dequeue,${value},1,2`, '0,enqueue,plum,3,4');
+    expect(await codeOf(text, '--models', 'sequential')).toBe(code);
+  });
+
+  const staleRead = (...clients: string[]) =>
+    table(
+      'client,op,value,start,end',
+      ...['write,1,1,2', 'write,2,3,4', 'read,1,5,6'].map((row, at) => `${clients[at]},${row}`),
+    );
+
+  test.for([
+    [['C1', 'C2', 'C3'], 'Process 3 read 1', '"C3" is process 3'],
+    [['ann', 'bob', 'cy'], 'Process 2 read 1', '"cy" is process 2'],
+    [['a1', 'b1', 'c1'], 'Process 2 read 1', '"c1" is process 2'],
+    [['1', 'C1', 'C2'], 'Process 3 read 1', '"C2" is process 3'],
+  ] as const)('with the clients %s say which process each one is', async ([clients, sentence, legend]) => {
+    const { out, err } = await check(staleRead(...clients));
+    expect(out).toContain(sentence);
+    expect(out + err).toContain(legend);
+  });
+
+  test('show no times that would all be 0', async () => {
+    const { out } = await check(staleRead('0', '1', '2'), '-o', 'json');
+    expect(out).toContain('"The write of 1 finished before the write of 2 started.');
+  });
+
+  test('inside an object are found after other fields', async () => {
+    const record = { client: 0, op: 'set', value: 1, start: 1, end: 2 };
+    const { err } = await check(JSON.stringify({ meta: { seed: 5 }, ops: [record] }, null, 2));
+    expect(err).toContain('an object with the history in "ops"');
+    const withList = { id: 1, trace: [{ op: 'send' }], ...record };
+    expect((await check(JSON.stringify(withList), '--ignore-fields', 'trace')).err).not.toContain('an object with');
+  });
+});
+
+test.for([
+  [
+    'JSON events',
+    'null',
+    (f: string, type: string, value: string) => `{"value":${value},"process":0,"type":"${type}","f":"${f}"}`,
+  ],
+  [
+    'EDN events',
+    'nil',
+    (f: string, type: string, value: string) => `{:value ${value} :process 0 :type :${type} :f :${f}}`,
+  ],
+] as const)('%s are read if the first line is longer than a piece of the file', async ([, nothing, event]) => {
+  const long = `"${'x'.repeat(1_200_000)}"`;
+  const lines = (seen: string) => [
+    event('write', 'invoke', long),
+    event('write', 'ok', long),
+    event('read', 'invoke', nothing),
+    event('read', 'ok', seen),
+  ];
+  expect([await codeOf(table(...lines(long))), await codeOf(table(...lines('"y"')))]).toEqual([0, 1]);
+});

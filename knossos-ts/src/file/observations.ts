@@ -19,6 +19,9 @@ import { MalformedOperation } from '../data-types/malformed.ts';
 /** Maximum number of written values to track. Beyond it, `observed` is undefined. */
 const maxWritten = 100_000;
 
+/** Bounds the memory for histories in which no collection grows. */
+const maxEarlyElements = 1000;
+
 export type Observations = Pick<
   FileAnalysis,
   'succeeded' | 'observed' | 'hasObservation' | 'ignoredResults' | 'typeMismatch'
@@ -173,6 +176,11 @@ export class ResultTracker {
   readonly #invocations = new ByProcess<HistoryEvent>();
   #hasObservation = false;
   #hasGrown = false;
+  /**
+   * The elements that were read before the first update started. If an update adds one of them, the read has observed
+   * it, which the models without real time allow.
+   */
+  readonly #earlyElements = new Set<ValueKey>();
   #ignored: FileAnalysis['ignoredResults'];
 
   /** `model` is undefined when checking consistency models. */
@@ -188,13 +196,14 @@ export class ResultTracker {
         this.#hasGrown = true;
         this.#hasObservation = false;
       }
+      this.#hasObservation ||= isGrowing(f) && this.#earlyElements.has(valueKey(value));
     } else if (type !== 'ok') return;
     else if (f === 'txn') {
       this.#hasObservation ||= somePart(value, isRead);
       // A read that returns a value also proves that the collection has grown. This matters in a history without real
       // time, where a read may be listed before the append that it saw.
       this.#hasGrown ||= somePart(value, hasValue);
-    } else if (!isBlind(f) && !isReporting(f)) this.#hasObservation = true;
+    } else if (!isBlind(f) && !isReporting(f)) this.#addRead(f, value);
     else if (value !== null) this.#addResult(this.#invocations.get(process) as HistoryEvent, value);
     else this.#hasObservation ||= f === 'release';
   }
@@ -202,6 +211,13 @@ export class ResultTracker {
   summary(): Pick<FileAnalysis, 'hasObservation' | 'ignoredResults'> {
     const ignoredResults = this.#ignored;
     return { hasObservation: this.#hasObservation, ...(ignoredResults === undefined ? {} : { ignoredResults }) };
+  }
+
+  #addRead(f: string, result: Value): void {
+    this.#hasObservation = true;
+    if (this.#hasGrown || result === null || this.#earlyElements.size > maxEarlyElements) return;
+    for (const element of f === 'dequeue' ? [result] : isList(result) ? result : [])
+      this.#earlyElements.add(valueKey(element));
   }
 
   #addResult({ index, f, value: input }: HistoryEvent, result: Value): void {

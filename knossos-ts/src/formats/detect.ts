@@ -16,6 +16,7 @@ import { JsonObjects, type JsonRecord } from './json/json-objects.ts';
 import { readLooseJson } from './text/json-text.ts';
 import { isNonClient } from './events/names.ts';
 import { areOperations } from './json/operations-json.ts';
+import { roleOf } from './operation-fields.ts';
 import type { Piece } from './piece.ts';
 import { isPlume } from './plume.ts';
 import { stripBom } from './text/text-lines.ts';
@@ -24,6 +25,13 @@ import { haveVersions } from './events/versions.ts';
 
 /** Number of leading characters used to detect the format. */
 export const enoughToDetect: number = 2 ** 18;
+
+/** Whether the text ends inside its first event, whose remaining fields may decide the format. */
+export function endsInFirstEvent(head: string): boolean {
+  const text = stripBom(head).trimStart();
+  if (text.includes('\n') || findWrapperField(text) !== undefined) return false;
+  return /^\[?\s*\{\s*"/.test(text) ? readLeadingMaps(text).length === 0 : /^[[(]?\{[^}]*$/.test(text);
+}
 
 export interface Head {
   readonly text: string;
@@ -264,10 +272,17 @@ function notAHistory(head: string, isHistory: (text: string) => boolean): Histor
  * contains it.
  */
 function findWrapperField(text: string): string | undefined {
-  const [, name] =
-    /^\{\s*([":][^"\s]+"?)\s*:?\s*[[(]\s*\{[^{}]*[":](?:process|client_?id|client|call|op)\b/i.exec(text) ?? [];
-  return name === undefined || /^[":](value|key|error|result|input|output)\b/i.test(name) ? undefined : name;
+  const isJson = /^\{\s*"/.test(text);
+  const match = listOfRecords.exec(text.slice(0, 2 ** 14));
+  const name = match?.[1];
+  if (name === undefined || /^[":](value|key|error|result|input|output)\b/i.test(name)) return undefined;
+  if (!isJson) return match?.index === 0 ? name : undefined;
+  // An event may also contain such a list, but it names its function.
+  const [first = {}] = readLeadingMaps(text);
+  return Object.keys(first).some((field) => roleOf(field) === 'f') ? undefined : name;
 }
+
+const listOfRecords = /[{,]\s*([":][^"\s]+"?)\s*:?\s*[[(]\s*\{[^{}]*[":](?:process|client_?id|client|call|op)\b/i;
 
 /** Number of lines to search for the start of a history. */
 const maxTitleLines = 50;

@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { TextDecoder, getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
-import { HistoryError } from '../history/history-error.ts';
+import { HistoryError, lineError } from '../history/history-error.ts';
 import type { Piece } from './piece.ts';
 
 const pieceBytes = 2 ** 20;
@@ -36,14 +36,27 @@ function* utf8Pieces(file: number, buffer: Buffer, length: number): Generator<Pi
   // An archive, or UTF-16 without its mark, may be valid UTF-8, but has a zero among its first bytes.
   if (buffer.subarray(0, Math.min(length, 100)).includes(0)) throw notText();
   let rest = 0;
+  let validated = 0;
   for (let read = length; read > 0; read = readSync(file, buffer, rest, buffer.length - rest, null)) {
     const filled = buffer.subarray(0, rest + read);
     const whole = filled.subarray(0, filled.length - incompleteBytes(filled));
-    if (!isUtf8(whole)) throw notText();
+    if (!isUtf8(whole)) throw notUtf8(file, validated, whole);
+    validated += whole.length;
     if (whole.length > 0) yield whole;
     rest = filled.copy(buffer, 0, whole.length);
   }
   if (rest > 0) yield truncatedCharacter;
+}
+
+/** Returns the error for the first invalid line of `piece`, which starts at byte `offset` of the file. */
+function notUtf8(file: number, offset: number, piece: Buffer): HistoryError {
+  const linesOf = (bytes: Buffer): readonly string[] => bytes.toString('latin1').split('\n');
+  let line = 1 + linesOf(piece).findIndex((text) => !isUtf8(Buffer.from(text, 'latin1')));
+  const earlier = Buffer.allocUnsafe(pieceBytes);
+  for (let at = 0; at < offset; at += pieceBytes)
+    line += linesOf(earlier.subarray(0, readSync(file, earlier, 0, Math.min(pieceBytes, offset - at), at))).length - 1;
+  // Without one line of text, the file may be binary.
+  return line === 1 ? notText() : lineError(line, 'found a character that is not UTF-8; save the history as UTF-8');
 }
 
 /** Returns the number of trailing bytes that belong to an incomplete character. */

@@ -1,6 +1,10 @@
 /** Records where a reader ignored or reinterpreted data in a way that could change the verdict. */
 import { abridged, showValue } from '../history/value.ts';
 
+type Names = readonly string[];
+
+const quoted = (names: Names): string => abridged(names, showValue);
+
 /** Each sentence receives the names that were reported with it. */
 const sentences = {
   versions: () =>
@@ -18,11 +22,12 @@ const sentences = {
   finalOnCompletion: () => 'A final flag on a completion was ignored; put it on the invocation',
   finalNotBoolean: () => 'A final flag that is neither true nor false was ignored',
   errorInResult: () => 'Updates whose result holds an error were taken as indeterminate, and ended their sessions',
-  processes: (names: string) => `The events of named processes were ignored: ${names}`,
-  timeField: (names: string) =>
-    `The field ${names} behaves like a clock, and was read as the time of each event; if it is none, name it in --ignore-fields`,
-  nodeField: (names: string) =>
-    `The field ${names} was read as the node that served each operation; if it is something else, name it in --ignore-fields`,
+  processes: (names: Names) => `The events of named processes were ignored: ${quoted(names)}`,
+  timeField: (names: Names) =>
+    `The field ${quoted(names)} behaves like a clock, and was read as the time of each event; if it is none, name it in --ignore-fields`,
+  nodeField: (names: Names) =>
+    `The field ${quoted(names)} was read as the node that served each operation; if it is something else, name it in --ignore-fields`,
+  clientNames: (pairs: Names) => `Clients are shown as numbered processes: ${abridged(pairs, String)}`,
   logLines: () => 'Log lines with an incomplete operation were ignored',
 } as const;
 
@@ -87,7 +92,7 @@ export class Interpretations {
     return [...this.#found]
       .toSorted(([, one], [, other]) => one.line - other.line)
       .flatMap(([kind, { line, names }]) =>
-        hasSentence(kind) ? `${sentences[kind](abridged([...names], showValue))} (first on line ${line}).` : [],
+        hasSentence(kind) ? `${sentences[kind]([...names])} (first on line ${line}).` : [],
       );
   }
 }

@@ -1,9 +1,17 @@
 /** Reads a history in any format, event by event, so that the text need not fit into memory. */
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { formats } from './catalogue.ts';
-import { detectFormat, detectIndependent, detectVersions, enoughToDetect, type Head, createReader } from './detect.ts';
+import {
+  detectFormat,
+  detectIndependent,
+  detectVersions,
+  endsInFirstEvent,
+  enoughToDetect,
+  type Head,
+  createReader,
+} from './detect.ts';
 import { FieldClocks } from './events/field-clocks.ts';
-import type { EventReader, FormatName, FormatOptions, ReaderOptions } from './format.ts';
+import { type EventReader, type FormatName, type FormatOptions, maxEventLength, type ReaderOptions } from './format.ts';
 import { Interpretations, type OnInterpretation } from './interpretations.ts';
 import type { LineOrder } from './line-order.ts';
 import { decodePiece, type Piece } from './piece.ts';
@@ -140,12 +148,16 @@ export class HistoryReading implements Iterable<HistoryEvent> {
   #readHead(): Head {
     let text = '';
     let first: Piece | undefined;
+    let needsLine: boolean | undefined;
     for (let piece = this.#next(); piece !== undefined; piece = this.#next()) {
       // Keep the raw piece only if the head consists of that single piece, because reading the next piece may overwrite
       // its bytes.
       first = text === '' ? piece : undefined;
-      text += decodePiece(piece);
-      if (text.length >= enoughToDetect) break;
+      const added = decodePiece(piece);
+      text += added;
+      if (text.length < enoughToDetect) continue;
+      needsLine ??= endsInFirstEvent(text);
+      if (!needsLine || added.includes('\n') || text.length > maxEventLength) break;
     }
     return { text, piece: first ?? text };
   }

@@ -265,7 +265,14 @@ const faultSchema = v.variant('kind', [
   v.object({ kind: v.literal('membership'), node: text, leads: flag, hasty: flag, adds: flag }),
 ]);
 
-export const fault: v.GenericSchema<unknown, Fault> = v.custom<Fault>((value) => v.is(faultSchema, value));
+export const fault: v.GenericSchema<unknown, Fault> = v.custom<Fault>(
+  (value) => v.is(faultSchema, value),
+  ({ input }) => {
+    const [issue] = v.safeParse(faultSchema, input).issues ?? [];
+    const field = issue && v.getDotPath(issue);
+    return `expected ${field ? `its ${field} to be ` : ''}${issue?.expected ?? 'a valid value'}, found ${issue?.received}`;
+  },
+);
 /**
  * Accepts an observation if `describeObservation` can describe it. This rejects kinds that later versions have added.
  */

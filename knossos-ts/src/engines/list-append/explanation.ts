@@ -6,7 +6,7 @@ import { describeGap, nameWithProcess } from '../../explain/phrases.ts';
 import { ValueIndex } from '../../explain/value-index.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue, showKey, showValue } from '../../history/value.ts';
-import { capitalize, count, pluralize, instant } from '../../wording.ts';
+import { capitalize, count, pluralize, instant, lookEqual } from '../../wording.ts';
 import type { Counterexample, ForcedOrder } from '../../verdict.ts';
 import type { ListSlice, ResolvedViolation } from './list-slice.ts';
 import { findOffendingRead, type ListHistory, type ListViolation } from './list-append.ts';
@@ -199,7 +199,9 @@ function* readsFrom(operations: readonly Operation[]): Generator<ForcedOrder> {
     for (const append of appends) {
       if (!isList(read.output) || !read.output.some((element) => sameValue(element, append.input))) continue;
       const shown = showValue(append.input);
-      const why = `The read of ${formatList(read)} returned ${shown} at ${instant(read.completedAt)}, and only the append invoked at ${instant(append.invokedAt)} adds that element.`;
+      const why = lookEqual(read.completedAt, append.invokedAt)
+        ? `The read of ${formatList(read)} returned ${shown}, and only one append adds that element.`
+        : `The read of ${formatList(read)} returned ${shown} at ${instant(read.completedAt)}, and only the append invoked at ${instant(append.invokedAt)} adds that element.`;
       yield { before: append.id, after: read.id, rule: 'reads-from', why };
     }
   }

@@ -3,7 +3,7 @@
  * authoritative, and calls come before returns with the same time.
  */
 import { lineError } from '../../history/history-error.ts';
-import type { HistoryEvent } from '../../history/operation.ts';
+import type { HistoryEvent, Value } from '../../history/operation.ts';
 import { overlappingCalls } from '../../history/markers.ts';
 import { showValue, valueKey, type ValueKey } from '../../history/value.ts';
 import { withWrittenTime, type WrittenTime } from '../exact-times.ts';
@@ -40,6 +40,9 @@ export class OperationEvents {
   readonly #calls: Call[] = [];
   /** The last call in the session of each client. */
   readonly #sessions = new Map<ValueKey, Call>();
+  readonly #clientNames = new Set<string>();
+  /** The first process number of each named client, if the names contain numbers. */
+  #numbers: ReadonlyMap<Value, number> = new Map();
   readonly #spare: number[] = [];
   /** The next unused process number. It is higher than the numbers of all clients. */
   #unused = 0;
@@ -61,6 +64,7 @@ export class OperationEvents {
     if (read === undefined) return;
     const { client } = read;
     if (isProcess(client)) this.#unused = Math.max(this.#unused, client + 1);
+    else if (typeof client === 'string') this.#clientNames.add(client);
     const { unused } = this.#records;
     const node = read.node === null ? findNode(unused, line, this.#options) : undefined;
     const operation = node === undefined ? read : { ...read, node };
@@ -82,7 +86,9 @@ export class OperationEvents {
 
   /** Yields all events in time order. Call it after the last record. */
   *events(): Generator<HistoryEvent> {
+    this.#checkReturns();
     this.#checkKeys();
+    this.#numberClients();
     this.#resolveDoubts();
     const calls = this.#calls.splice(0).toSorted(byCall);
     const returns = calls.filter(({ operation }) => operation.returned < Infinity).toSorted(byReturn);
@@ -104,6 +110,13 @@ export class OperationEvents {
     for (const one of returns.slice(next)) if (one.isOpen) yield this.#completion(one);
   }
 
+  /** A field named `response` is not taken as the return time, because it more often holds the result. */
+  #checkReturns(): void {
+    const first = this.#calls[0]?.operation;
+    if (first !== undefined && !this.#records.hasReturns)
+      throw lineError(first.line, 'no record has an end time; rename the field that holds it to "end"');
+  }
+
   /**
    * Rejects records that have unknown fields but no key. An unknown field might hold the key, and ignoring it would
    * make all operations seem to use one object.
@@ -117,6 +130,16 @@ export class OperationEvents {
       first.line,
       `found no field "key", and unknown fields: ${showValue([...this.#unknown]).slice(1, -1)}; rename the one that holds the key to "key", or name them in --ignore-fields if there is only one object`,
     );
+  }
+
+  /** A client with a name such as `C3` becomes process 3, unless two clients would then share a number. */
+  #numberClients(): void {
+    const numbers = new Map<string, number>();
+    for (const name of this.#clientNames) numbers.set(name, Number(/^\D*(\d{1,9})$/.exec(name)?.[1]));
+    const distinct = new Set(numbers.values());
+    if (this.#unused > 0 || distinct.size < numbers.size || distinct.has(Number.NaN)) return;
+    this.#numbers = numbers;
+    for (const number of distinct) this.#unused = Math.max(this.#unused, number + 1);
   }
 
   /**
@@ -154,8 +177,11 @@ export class OperationEvents {
       call.process = this.#spare.pop() ?? this.#unused++;
       return;
     }
-    if (previous === undefined) call.process = isProcess(client) ? client : this.#unused++;
+    if (previous === undefined)
+      call.process = isProcess(client) ? client : (this.#numbers.get(client) ?? this.#unused++);
     else call.process = isRetired ? this.#unused++ : previous.process;
+    if (typeof client === 'string' && call.process !== previous?.process)
+      this.#options.onInterpretation?.('clientNames', line, `${showValue(client)} is process ${call.process}`);
     this.#sessions.set(valueKey(client), call);
   }
 

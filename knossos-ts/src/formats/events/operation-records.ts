@@ -88,6 +88,8 @@ export class OperationRecords {
   readonly #times = new ExactTimes();
   /** Whether some record has a field for the key. */
   hasKeys = false;
+  /** Whether some record has a field for the return time. */
+  hasReturns = false;
   #line = 0;
   readonly #mayBeLog: boolean;
 
@@ -109,6 +111,7 @@ export class OperationRecords {
     const isNested = isRecord(nested) && this.#names.hasAny(nested, ['f', 'type', 'key']);
     const request = isNested ? this.#names.extractFields(nested, this.unused) : fields;
     this.hasKeys ||= 'key' in request || 'key' in fields;
+    this.hasReturns ||= 'return' in fields;
     const given = isNested ? request.value : (nested ?? fields.value);
     const named = request.f ?? fields.f;
     const f = hasParts(given ?? null) ? 'txn' : this.#functionOf(named ?? request.type ?? fields.type);
