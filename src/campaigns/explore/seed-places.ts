@@ -63,6 +63,10 @@ class Reliability {
     return this.#verdicts > 0;
   }
 
+  get hasMiss(): boolean {
+    return this.#misses > 0;
+  }
+
   addVerdict(): void {
     if (this.isUsable) this.#verdicts++;
   }
@@ -146,11 +150,12 @@ export class SeedPlaces {
     if (!(first instanceof Error) && isDecided(first)) return first;
     if (!this.#simulation.isUsable) return orThrow(first);
     const second = await this.#simulate(planned, run);
-    if (isDecided(second) && this.#isolation.addMiss())
-      note(
-        this.#setup.observer,
-        `The search goes on in simulation, which is slower, because isolated processes gave no verdict. ${explain(first)}`,
-      );
+    if (!isDecided(second)) return second;
+    const isFirstMiss = !this.#isolation.hasMiss;
+    const why = `because isolated processes gave no verdict. ${explain(first)}`;
+    if (this.#isolation.addMiss())
+      note(this.#setup.observer, `The search goes on in simulation, which is slower, ${why}`);
+    else if (isFirstMiss) note(this.#setup.observer, `Seed ${planned.request.seed} ran again in simulation, ${why}`);
     return second;
   }
 

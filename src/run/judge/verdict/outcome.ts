@@ -22,6 +22,7 @@ import { type Coverage, finalReadsItem, memoryItem } from '../coverage/coverage-
 import { toleranceItem } from '../excuses/corruption.ts';
 import { restartItem } from '../excuses/failed-restarts.ts';
 import { type Repeats, failedNodes, firstLine, groupFindings } from '../../facts/findings.ts';
+import { withEffect } from '../observation-effects.ts';
 
 /** An outcome whose reasons are still data. `toOutcome` turns them into text. */
 export interface Verdict extends Omit<RunOutcome, 'reasons'> {
@@ -178,12 +179,16 @@ function decide(input: OutcomeInput): Verdict | Omit<Verdict, 'headline'> {
     return { kind: 'unknown', exitCode: 2, headline, reasons: [...open, ...reasons] };
   }
   const unchecked = undecided.map(({ model, summary }) => ({ kind: 'unchecked-model', model, summary }) as const);
-  const gaps = [...unchecked, ...unmet];
+  // What has ended the run comes first, because it causes the other gaps.
+  const gaps = [...unmet.filter(hasEndedRun), ...unchecked, ...unmet.filter((gap) => !hasEndedRun(gap))];
   if (input.clockControl !== undefined) return judgeClockDelay(input, gaps, notes);
   if (judged.length === 0 && models.some(({ exceeded }) => exceeded !== undefined))
     return exceededOutcome(subject, models, [...notes, ...unmet]);
   return judgeCoverage(input, judged, gaps, notes);
 }
+
+const hasEndedRun = (gap: VerdictReason): boolean =>
+  gap.kind === 'coverage' && withEffect(gap.observations ?? [], 'failure').length > 0;
 
 /** Whether a coverage requirement is unmet only because some node was not ready in time after the faults had healed. */
 function isLateRecovery(gap: VerdictReason): boolean {
