@@ -158,7 +158,7 @@ it('the GitHub jobs run every shard once, and the last job merges them', () => {
   expect(shard).toEqual(Array.from(shard, (_, index) => index + 1));
   const commands = [explore, merge].map(({ steps }) => steps.flatMap(({ run = [] }) => run).at(-1));
   expect(commands).toEqual([
-    'npx --no -- harness explore --system raft --nemesis all --for 1h --seed ${{ github.run_number }}000000 --shard ${{ matrix.shard }}/${{ strategy.job-total }} --keep-going --store shards/${{ matrix.shard }}',
+    'npx --no -- harness explore --system raft --nemesis all --for 1h --seed ${{ github.run_number }}000000 --shard ${{ matrix.shard }}/${{ strategy.job-total }} --keep-going --keep-data never --store shards/${{ matrix.shard }}',
     'npx --no -- harness merge shards/*',
   ]);
   expect(merge.needs).toBe('explore');
@@ -169,7 +169,7 @@ it("each shard's artifact contains its folder, so that the layout does not depen
   const inputsOf = ({ steps }: typeof explore, action: string): unknown =>
     steps.find(({ uses = '' }) => uses.includes(action)).with;
   expect([inputsOf(explore, 'upload-artifact'), inputsOf(merge, 'download-artifact')]).toEqual([
-    { name: 'shard-${{ matrix.shard }}', path: 'shards' },
+    { name: 'shard-${{ matrix.shard }}', path: 'shards\n!shards/**/nodes/*/data\n' },
     { pattern: 'shard-*', path: 'shards', 'merge-multiple': true },
   ]);
 });
