@@ -14,7 +14,7 @@ import { groupName } from './groups.ts';
 import { endedBefore, findDivergence, getIncidentFaults, incidentTime, isNeeded } from './incidents.ts';
 import { formatRequest, requestCaveat } from './request-lines.ts';
 import { describeOtherIncidents, describeOtherKind, describeOutages, maxOutageText } from './run-totals.ts';
-import { clip, tally, faultName, claimStatus } from './wording.ts';
+import { abridge, clip, tally, faultName, claimStatus } from './wording.ts';
 
 export type Tone = 'good' | 'bad' | 'open' | 'quiet' | 'strong';
 export type Paint = (tone: Tone, text: string) => string;
@@ -34,7 +34,8 @@ const brief = { commands: 4, length: 160, answer: 80, raceLine: 240 } as const;
 export function commandLines(run: RunReport): readonly string[] {
   const lines = run.commandSteps?.lines;
   const evidence = findCommandEvidence(run.incidents[0], run);
-  if (evidence?.race !== undefined) return formatRaceLines(evidence.race).map((line) => sanitize(line, brief.raceLine));
+  const race = run.incidents.length === 0 ? run.commandEvidence?.refusal : evidence?.race;
+  if (race !== undefined) return formatRaceLines(race).map((line) => sanitize(line, brief.raceLine));
   if (evidence === undefined || (lines !== undefined && lines.length <= maxCommandLines))
     return listFirst(lines ?? [], maxCommandLines, (line) => sanitize(line), run);
   const commands = listCommands(evidence);
@@ -83,14 +84,17 @@ export function stackLines({ stacks: [first] = [] }: RunReport): readonly string
 }
 
 export const figureLines = (run: RunReport): readonly string[] =>
-  (run.workloadFigures?.lines ?? []).map((line) => sanitize(line));
+  (run.workloadFigures?.lines ?? []).map((line) => sanitizeMessage(line));
 
 export const caveatLines = ({ caveats = [] }: RunReport): readonly string[] =>
-  caveats.map((one) => sanitize(describeCaveat(one)));
+  caveats.map((one) => sanitizeMessage(describeCaveat(one)));
 
 export type Row = readonly [name: string, lines: readonly string[]];
 
 export const sanitize = (text: string, limit = 400): string => clip(printable(text), limit);
+
+/** Like `sanitize`, for a message that may end with advice. */
+export const sanitizeMessage = (text: string, limit = 400): string => abridge(printable(text), limit);
 
 /** Formats the first `limit` items, one per line, and adds a line that counts the rest. */
 export function listFirst<T>(
@@ -123,13 +127,13 @@ export function modelLine(report: ModelReport, run: RunReport, width: number, pa
         ? ['open', '?', 'unknown']
         : [claimed && judged ? 'bad' : 'quiet', '✗', claimed ? 'violated' : 'does not hold']
   ) as readonly [Tone, string, string];
-  return `${paint(tone, mark)} ${sanitize(model, 24).padEnd(width)}  ${paint(tone, word)} (${claimStatus(report, run)}): ${sanitize(summary)}${valid === true ? qualifyHolding(run.checks) : ''}`;
+  return `${paint(tone, mark)} ${sanitize(model, 24).padEnd(width)}  ${paint(tone, word)} (${claimStatus(report, run)}): ${sanitizeMessage(summary)}${valid === true ? qualifyHolding(run.checks) : ''}`;
 }
 
 export const outageLines = (run: RunReport): readonly string[] => optionalLine(describeOutages(run), maxOutageText);
 
 export const optionalLine = (text: string | undefined, limit = 600): readonly string[] =>
-  text === undefined ? [] : [sanitize(text, limit)];
+  text === undefined ? [] : [sanitizeMessage(text, limit)];
 
 /** Describes replicas that ended with wrong values. Returns no lines if there are none. */
 export function replicaLines(run: RunReport): readonly string[] {
@@ -147,7 +151,8 @@ export const errorLines = (run: RunReport): readonly string[] =>
   listFirst(
     run.operationErrors,
     3,
-    ({ type, text, count: times }) => `${formatCount(times)} ${type}: ${sanitize(text.split('\n', 1)[0] ?? '', 160)}`,
+    ({ type, text, count: times }) =>
+      `${formatCount(times)} ${type}: ${sanitizeMessage(text.split('\n', 1)[0] ?? '', 160)}`,
     run,
   );
 
@@ -190,7 +195,7 @@ export function faultLines(run: RunReport, paint: Paint): readonly string[] {
       unconfirmed,
       2,
       ({ nemesis, targets, label = targets, proof }) =>
-        `${paint('open', '?')} ${sanitize(nemesis)} ${sanitize(label)}: ${sanitize(proof.text)}`,
+        `${paint('open', '?')} ${sanitize(nemesis)} ${sanitize(label)}: ${sanitizeMessage(proof.text)}`,
       run,
     ),
   ];
@@ -200,7 +205,7 @@ export const warningLines = (run: RunReport, paint: Paint): readonly string[] =>
   listFirst(
     run.warnings ?? [],
     3,
-    ({ at, text }) => `${paint('open', '!')} at ${formatTime(at)}: ${sanitize(text)}`,
+    ({ at, text }) => `${paint('open', '!')} at ${formatTime(at)}: ${sanitizeMessage(text)}`,
     run,
   );
 
@@ -227,7 +232,7 @@ export function incidentLines(run: RunReport): readonly string[] {
   const { sentence, keyCount, models, count, evidence } = first;
   const weakest = run.models.find(({ model, valid }) => model === models[0] && valid === false)?.impliedBy;
   return [
-    sanitize(sentence, maxIncidentText),
+    sanitizeMessage(sentence, maxIncidentText),
     locateIncident(first, run),
     ...(count === undefined ? [] : [`the same error occurred ${pluralize(count, 'time')}`]),
     ...(weakest === undefined ? [] : [`this also violates a weaker model: ${sanitize(modelNoun(weakest))}`]),

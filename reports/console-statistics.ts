@@ -35,6 +35,7 @@ import {
   caveatLines,
   type Row,
   sanitize,
+  sanitizeMessage,
   listFirst,
   condense,
   modelLine,
@@ -200,7 +201,7 @@ function coverageLines(run: RunReport, paint: Paint): readonly string[] {
   const lines = listFirst(
     unmet,
     4,
-    ({ name, text }) => `${paint('open', '?')} ${sanitize(coverageLabel(name))}: ${sanitize(condense(text))}`,
+    ({ name, text }) => `${paint('open', '?')} ${sanitize(coverageLabel(name))}: ${sanitizeMessage(condense(text))}`,
     run,
   );
   return [`${unmet.length} of ${pluralize(coverage.length, 'requirement')} not met`, ...lines];
@@ -219,5 +220,5 @@ function clockLines(run: RunReport): readonly string[] {
 
 function hintLines(run: RunReport): readonly string[] {
   const hint = run.incidents[0]?.likelyCause;
-  return hint === undefined ? [] : [sanitize(hint, 600), '(this run did not verify the hint)'];
+  return hint === undefined ? [] : [sanitizeMessage(hint, 600), '(this run did not verify the hint)'];
 }

@@ -41,6 +41,7 @@ import {
   caveatLines,
   type Row,
   sanitize,
+  sanitizeMessage,
   listFirst,
   condense,
   modelLine,
@@ -75,7 +76,7 @@ export function summaryText(
   const format = (rows: readonly Row[], named = serviceNamer(run)): string[] =>
     rows.flatMap(([name, lines]) => block(name, verbatimRows.has(name) ? lines : lines.map(named), paint));
   const [tone, mark] = marks[getVerdict(run)];
-  const headline = `${paint(tone, mark)} ${paint('strong', sanitize(run.outcome.headline))}`;
+  const headline = `${paint(tone, mark)} ${paint('strong', sanitizeMessage(run.outcome.headline))}`;
   const report: Row = ['report', folder === null ? [] : [`${sanitize(folder)}/index.html`]];
   const repeat: Row = ['repeat', [paint('strong', printable(run.command))]];
   if (verbose) {
@@ -134,7 +135,7 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
     first === undefined
       ? [notes, ['incident', incidentLines(run)]]
       : [
-          ['incident', [sanitize(describeFailure(first), maxIncidentText)]],
+          ['incident', [sanitizeMessage(describeFailure(first), maxIncidentText)]],
           [cause?.label ?? '', optionalLine(cause?.text)],
           ['extent', extent],
           ['lost', optionalLine(describeTotalLoss(run))],
@@ -161,7 +162,7 @@ export function explanationRows(run: RunReport, maxLines: number): readonly Row[
   const [before, after] = endsInOutage(run) ? [[outage], []] : [[], [outage]];
   const declarable = (run.reasonData ?? []).filter(({ kind }) => kind === 'declarable');
   const rest: readonly Row[] = [
-    ['intended?', declarable.map((reason) => sanitize(describeReason(reason)))],
+    ['intended?', declarable.map((reason) => sanitizeMessage(describeReason(reason)))],
     ['commands', commandLines(run)],
     ['script', scriptLines(run)],
     ['also', optionalLine(describeOtherKind(run))],
@@ -230,7 +231,9 @@ function noteLines(run: RunReport): readonly string[] {
   return [
     ...reasonLines(run, Infinity),
     ...run.models.flatMap(({ model, claimed, judged, exceeded, summary }) =>
-      claimed && !judged ? sanitize(`The claim of ${modelNoun(model)} was not enforced: ${exceeded ?? summary}.`) : [],
+      claimed && !judged
+        ? sanitizeMessage(`The claim of ${modelNoun(model)} was not enforced: ${exceeded ?? summary}.`)
+        : [],
     ),
     ...optionalLine(describeUnclaimed(run)),
     ...[...replicaLines(run), ...optionalLine(run.brokenRing?.summary)].map(asSentence),
@@ -239,6 +242,7 @@ function noteLines(run: RunReport): readonly string[] {
 
 const undecidedRows = (run: RunReport, paint: Paint): readonly Row[] => [
   ['why', reasonLines(run, 3)],
+  ['commands', run.commandEvidence?.refusal === undefined ? [] : commandLines(run)],
   ['lost', optionalLine(describeTotalLoss(run))],
   ['outage', outageLines(run)],
   ['stacks', stackLines(run)],
@@ -246,7 +250,8 @@ const undecidedRows = (run: RunReport, paint: Paint): readonly Row[] => [
   [
     'models',
     run.models
-      .filter(({ claimed }) => claimed)
+      // The workloads `commands` and `races` have one model, whose long summary is already the reason.
+      .filter(({ claimed, valid }) => claimed && (valid !== 'unknown' || run.commandTally === undefined))
       .slice(0, 1)
       .map((model) => modelLine(model, run, 0, paint)),
   ],
@@ -288,7 +293,7 @@ const marks = {
 } as const satisfies { readonly [verdict in Verdict]: readonly [Tone, string] };
 
 const reasonLines = (run: RunReport, limit: number): readonly string[] =>
-  listFirst(getReasons(run), limit, (reason) => sanitize(condense(reason)), run);
+  listFirst(getReasons(run), limit, (reason) => sanitizeMessage(condense(reason)), run);
 
 const foundLines = (run: RunReport): readonly string[] =>
   getVerdict(run) === 'found' ? [`The planted bug ${sanitize(run.plan.bug ?? '')} was found.`] : [];

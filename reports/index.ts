@@ -10,7 +10,7 @@ import { jsonReport } from './json.ts';
 import { plotsReport } from './plots/report.ts';
 
 export { bugReportFile, formatBugReport } from './bug-report/bug-report.ts';
-export { type Row, outputLines, requestRows } from './console-rows.ts';
+export { type Row, commandLines, outputLines, requestRows } from './console-rows.ts';
 export { explanationRows, summaryText } from './console.ts';
 export { getIncidentFaults, withObservedEnds } from './incidents.ts';
 export { type LogEntry, mergeLog } from './merged-log.ts';

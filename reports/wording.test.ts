@@ -5,6 +5,7 @@ import { markNumber } from '../src/core/json.ts';
 import { formatCount, formatPercent } from '../src/core/format.ts';
 import {
   formatOperation,
+  abridge,
   clip,
   formatDate,
   describeDelta,
@@ -77,6 +78,14 @@ describe('a value from the system under test', () => {
   test('is truncated between characters, with a count of the omitted characters', () => {
     expect(clip('x'.repeat(2100), 2000)).toBe(`${'x'.repeat(2000)}… (100 more characters)`);
     expect(clip('ab🙂cd', 3)).toBe('ab…');
+  });
+
+  test('does not push the advice out of the message that quotes it', () => {
+    const advice = 'Leave ids out of the replies.';
+    expect(abridge(`${'x'.repeat(500)} ${advice}`, 400)).toBe(`${'x'.repeat(500)} ${advice}`);
+    expect(abridge(`${'x'.repeat(5000)} ${advice}`, 400)).toBe(
+      `${'x'.repeat(400)}… (4,030 more characters) …${'x'.repeat(570)} ${advice}`,
+    );
   });
 
   test('is shown with its digits if it is a marked number', () => {

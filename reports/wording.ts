@@ -68,6 +68,19 @@ export function clip(text: string, limit: number): string {
   return limit < 60 ? `${kept}…` : `${kept}… (${formatCount(text.length - kept.length)} more characters)`;
 }
 
+/** No advice is longer than this many characters. */
+const maxAdviceLength = 600;
+
+/**
+ * Shortens a message that may quote a long error or value. A message ends with its advice, so this keeps the end as well as
+ * the first `limit` characters.
+ */
+export function abridge(text: string, limit: number): string {
+  if (text.length <= limit + maxAdviceLength) return text;
+  const end = text.slice(-maxAdviceLength).replace(/^[\udc00-\udfff]/, '');
+  return `${clip(text.slice(0, -end.length), limit)} …${end}`;
+}
+
 const maxMarkedLength = 59;
 
 /** Formats a value as JSON, truncated to `limit` characters. A big integer is shown as its digits. */

@@ -29,7 +29,7 @@ export { sqlDialects } from '../systems/clients/sql-commands/registry.ts';
 export type { CommandFailure, CommandStep, NodeSetup } from './core/command-steps.ts';
 export type { Violation } from './protocol/system.ts';
 export { program } from './store-api/program.ts';
-export { Redirect, Refused } from './store-api/failures.ts';
+export { Aborted, Redirect, Refused } from './store-api/failures.ts';
 export { translateAddress } from './protocol/store-node.ts';
 
 // Running the commands from a test suite.

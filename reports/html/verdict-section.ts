@@ -8,7 +8,7 @@ import { describeAffectedCall, describeExtent, describeFailure, findCause } from
 import { findDivergence } from '../incidents.ts';
 import { describeOtherKind, describeOutages, describeTotalLoss, maxOutageText } from '../run-totals.ts';
 import { type Judged, type Verdict, getReasons, getVerdict } from '../verdict.ts';
-import { clip, serviceNamer } from '../wording.ts';
+import { abridge, clip, serviceNamer } from '../wording.ts';
 import { type Note, firstScreen } from './first-screen.ts';
 import { runContext } from './incidents/context.ts';
 import { findFirstViolation, incidentBody } from './incidents/section.ts';
@@ -94,6 +94,6 @@ function listNotes(incident: Incident, run: RunReport): readonly Note[] {
     ...(call === undefined ? [] : [{ label: 'fault', text: clip(printable(call), 600) }]),
     ...(cause === null ? [] : [cause]),
     ...(extent === undefined ? [] : [{ label: 'extent', text: extent }]),
-    ...(hint === '' ? [] : [{ label: 'unverified hint', text: clip(printable(hint), 600) }]),
+    ...(hint === '' ? [] : [{ label: 'unverified hint', text: abridge(printable(hint), 600) }]),
   ];
 }

@@ -3,12 +3,15 @@ import { printable } from 'knossos-ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
 import { formatRunSize } from '../shrinkage.ts';
-import { clip, formatVersion } from '../wording.ts';
+import { abridge, clip, formatVersion } from '../wording.ts';
 import { hasPassed, isExpectedFailure, keepLines, knownLines } from './known.ts';
 
 const marks: { readonly [code in RunSummary['exitCode']]: string } = { 0: '✓', 1: '✗', 2: '?' };
 
 const firstLine = (text: string, limit = 400): string => clip(printable(text.split('\n', 1)[0] ?? ''), limit);
+
+/** Like `firstLine`, for a message that may end with advice. */
+const firstSentences = (text: string, limit = 400): string => abridge(printable(text.split('\n', 1)[0] ?? ''), limit);
 
 /** `~` marks a failure that does not fail the command, because the user knows of it. */
 export const statusMark = (row: Pick<RunSummary, 'exitCode' | 'known' | 'entry'>): string =>
@@ -39,8 +42,8 @@ export function formatSentence(row: Pick<RunSummary, 'sentence' | 'cause' | 'fai
   const notes = [...(failures > 1 ? [`first of ${formatCount(failures)} ${noun}`] : []), ...seedsRun(seeds)];
   // If the plan could not run, there is no report to refer to, so show the whole error. Its last lines usually say how
   // to fix it.
-  const text = seeds.count === 0 ? firstLine(joinLines(sentence), 4_000) : firstLine(sentence);
-  return `${text}${notes.length === 0 ? '' : ` (${notes.join('; ')})`}${cause === undefined ? '' : ` ${firstLine(cause, 600)}`}`;
+  const text = seeds.count === 0 ? firstSentences(joinLines(sentence), 4_000) : firstSentences(sentence);
+  return `${text}${notes.length === 0 ? '' : ` (${notes.join('; ')})`}${cause === undefined ? '' : ` ${firstSentences(cause, 600)}`}`;
 }
 
 const joinLines = (text: string): string =>

@@ -17,6 +17,7 @@ it('explains a failure, and escapes control characters', () => {
     ...bareResult({ exitCode: 1, headline: 'Failed.', reasons: [] }),
     incidents: [{ sentence: 'Read \u001b[2J.', likelyCause: 'A cache.', evidence }],
     cause: 'The failure needs a kill of n1.',
+    commands: ['A: add → 1', 'B: add → 1'],
     report: '/run/index.html',
     replayCommand: 'harness replay run',
     repeatCommand: 'harness test --seed 1',
@@ -25,6 +26,8 @@ it('explains a failure, and escapes control characters', () => {
     [Error: Failed.
       incident  Read \\u001b[2J.
       cause     The failure needs a kill of n1.
+      commands  A: add → 1
+                B: add → 1
       hint      A cache. (this run did not verify the hint)
       report    /run/index.html
       replay    harness replay run

@@ -7,7 +7,7 @@ const maxIncidents = 3;
 /**
  * Throws unless the verdict is `passed`. An undecided result throws too, because it shows nothing about the system.
  * Tolerated failures do not throw.
- * The message has the incidents, their cause, the report and the commands that reproduce the result.
+ * The message has the incidents, their cause and commands, the report, and how to reproduce the result.
  */
 export function assertPassed(result: Result): void {
   if (typeof result?.verdict !== 'string')
@@ -18,12 +18,22 @@ export function assertPassed(result: Result): void {
   throw error;
 }
 
-function explain({ headline, reasons, incidents, cause, report, replayCommand, repeatCommand }: Result): string {
+function explain({
+  headline,
+  reasons,
+  incidents,
+  commands,
+  cause,
+  report,
+  replayCommand,
+  repeatCommand,
+}: Result): string {
   const hint = incidents[0]?.likelyCause;
   const rows = {
     incident: incidents.slice(0, maxIncidents).map(({ sentence }) => sentence),
     reason: incidents.length === 0 ? reasons : [],
     cause: [cause],
+    commands,
     warning: [incidents[0]?.warning?.text ?? null],
     hint: hint === undefined ? [] : [`${hint} (this run did not verify the hint)`],
     report: [report],
@@ -31,7 +41,7 @@ function explain({ headline, reasons, incidents, cause, report, replayCommand, r
     repeat: [repeatCommand],
   };
   const lines = Object.entries(rows).flatMap(([label, texts]) =>
-    texts.flatMap((text) => (text === null ? [] : `  ${label.padEnd(10)}${text}`)),
+    texts.flatMap((text, index) => (text === null ? [] : `  ${(index === 0 ? label : '').padEnd(10)}${text}`)),
   );
   return [headline, ...lines].join('\n');
 }

@@ -8,6 +8,8 @@ import type { FacetRow } from './store-commands.ts';
 export interface CommandEvidences {
   readonly breach?: CommandEvidence;
   readonly finding?: CommandEvidence;
+  /** A race with a refusal or an error that no serial order gives, which makes the run inconclusive. */
+  readonly refusal?: RaceEvidence;
 }
 
 export interface CommandEvidence {

@@ -22,6 +22,14 @@ export type RaceCounts = Readonly<
   Record<'checked' | 'runs' | 'overlapped' | 'compared' | 'orderMattered' | 'discarded' | 'faults' | 'cutOff', number>
 >;
 
+/**
+ * For each kind of command, the number of races in which the store accepted it.
+ * - `compared`: the races that were compared with serial runs.
+ * - `discarded`: the races that should have been compared, but have no verdict.
+ * - `exempt`: the races for which the store promises no serial order, such as those with a schema change.
+ */
+export type RaceKinds = Readonly<Record<'compared' | 'discarded' | 'exempt', Counts>>;
+
 export type CommandCounts = {
   readonly commands: number;
   /** The number of accepted commands, by kind. */
@@ -29,6 +37,7 @@ export type CommandCounts = {
   readonly comparisons: Comparisons;
   /** Set by the workload `races`, in which each call for a race counts as one command. */
   readonly races?: RaceCounts;
+  readonly raceKinds?: RaceKinds;
 };
 
 /** A possible hang: the first command that a healthy store did not answer. Commands with `mayBeSlow` are excluded. */
@@ -64,6 +73,8 @@ export interface CommandTally {
   readonly isRace?: true;
   /** Set if the failure needs a fault while a command is in flight, which a step-by-step script cannot reproduce. */
   readonly needsTiming?: true;
+  /** Set if the run is inconclusive because a race repeatedly had a refusal or an error that no serial order gives. */
+  readonly hasRaceRefusal?: true;
   /** Set if the workload stopped early because a node did not respond at all, not even with a refusal. */
   readonly hasSilentNode?: true;
   /** Set if the run is inconclusive only because it had too few commands, or too few comparisons across a fault. */
@@ -72,14 +83,16 @@ export interface CommandTally {
 
 const maxListed = 12;
 
-/** Returns one line about the commands and one about the comparisons, or else one about the races. */
-export function describeCommandCounts({ commands, accepted, comparisons, races }: CommandCounts): readonly string[] {
-  if (races !== undefined) return [describeRaces(races)];
+const abridge = (kinds: readonly string[]): readonly string[] =>
+  kinds.length > maxListed ? [...kinds.slice(0, maxListed - 1), `${kinds.length - maxListed + 1} more kinds`] : kinds;
+
+/** Returns one line about the commands and one about the comparisons, or else the lines about the races. */
+export function describeCommandCounts(counts: CommandCounts): readonly string[] {
+  const { commands, accepted, comparisons, races, raceKinds } = counts;
+  if (races !== undefined) return [describeRaces(races), ...(raceKinds === undefined ? [] : describeExempt(raceKinds))];
   const kinds = Object.entries(accepted).toSorted((one, other) => other[1] - one[1]);
   const total = kinds.reduce((sum, [, count]) => sum + count, 0);
-  const items = kinds.map(([kind, count]) => `${formatCount(count)} ${kind}`);
-  const listed =
-    items.length > maxListed ? [...items.slice(0, maxListed - 1), `${items.length - maxListed + 1} more kinds`] : items;
+  const listed = abridge(kinds.map(([kind, count]) => `${formatCount(count)} ${kind}`));
   return [
     `The store accepted ${formatCount(total)} of ${pluralize(commands, 'command')}${total === 0 ? '' : `: ${joinNames(listed)}`}.`,
     describeComparisons(comparisons),
@@ -97,6 +110,32 @@ const describeRaces = ({
   cutOff,
 }: RaceCounts): string =>
   `Checked ${pluralize(checked, 'race')} in ${pluralize(runs, 'run')}, and discarded ${formatCount(discarded)}. The commands overlapped in ${formatCount(overlapped)}. The order mattered in ${formatCount(orderMattered)} of the ${formatCount(compared)} that were compared with serial runs.${faults === 0 ? '' : ` Races also ran during ${pluralize(faults, 'fault')}, of which ${formatCount(cutOff)} cut off a command.`}`;
+
+function describeExempt({ compared, exempt }: RaceKinds): readonly string[] {
+  const kinds = Object.keys(exempt).filter((kind) => !Object.hasOwn(compared, kind));
+  return kinds.length === 0
+    ? []
+    : [`These kinds of command raced only where no serial order is promised: ${joinNames(abridge(kinds.toSorted()))}.`];
+}
+
+/** A kind of command prevents a pass once the store has accepted it in this many races, and all of them were discarded. */
+const minDiscards = 5;
+
+export const discardAdvice =
+  'Leave ids and times out of the replies and the dump, and check that the reset removes everything. If the store works in the background, raise --set settle';
+
+/**
+ * Returns why a run or a search is inconclusive if no race with some kind of command could be judged. The other kinds
+ * would otherwise hide that this one is untested. `example` has at most one sentence, which describes a discarded race.
+ */
+export function findUnjudgedKinds({ raceKinds }: CommandCounts, example: readonly string[] = []): string | undefined {
+  const kinds = Object.entries(raceKinds?.discarded ?? {})
+    .filter(([kind, count]) => count >= minDiscards && !Object.hasOwn(raceKinds?.compared ?? {}, kind))
+    .map(([kind, count]) => `${kind} (${pluralize(count, 'race')})`);
+  if (kinds.length === 0) return undefined;
+  const gap = `every race in which the store accepted ${joinNames(abridge(kinds))} was discarded, because its serial runs varied or did not finish.`;
+  return [gap, ...example, `${discardAdvice}. To go without a kind of command, add --set avoid=KIND`].join(' ');
+}
 
 function describeComparisons({ stable, replicas, rejected, verify, skipped }: Comparisons): string {
   const made = `Comparisons: ${formatCount(stable)} of the data before and after a fault, ${formatCount(replicas)} between replicas, and ${formatCount(rejected)} after a command that must change nothing. Integrity checks: ${formatCount(verify)}.`;

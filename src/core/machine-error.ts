@@ -23,7 +23,7 @@ export const inResultsFolder = (path: string): ErrorLocation => ({
 export const inTemporary = (path: string): ErrorLocation => ({ path, alternative: 'set TMPDIR to another folder' });
 
 /** The advice for too many open files. Node raises the soft limit automatically, so only the hard limit matters. */
-const raiseLimit =
+export const raiseLimit: string =
   'Raise the hard limit ("ulimit -Hn" shows it; LimitNOFILE in a service, --ulimit nofile=4096 in a container).';
 
 const describeNoSpace = ({ path, alternative }: ErrorLocation): string =>

@@ -85,6 +85,16 @@ export type RaceCommand = {
   readonly runs: number;
   /** How long the data must stay unchanged after a run before it is taken as the result, in milliseconds. */
   readonly settlesForMs: number;
+  /**
+   * In the stage `confirm`, how long data that no serial order gives must stay unchanged before it counts, in
+   * milliseconds. Default: `minDataTimeoutMs`.
+   */
+  readonly dataTimeoutMs?: number;
+  /**
+   * Set if the stages `shrink` and `confirm` look for a refusal or an error that only the race gives, instead of an
+   * unexplained result.
+   */
+  readonly seeksRefusal?: true;
   /** Set in the stage `fault`. */
   readonly fault?: FaultPlan;
 };
@@ -118,6 +128,28 @@ export function maxRaceSeconds({ stage, runs, settlesForMs, fault }: RaceCommand
 /** The extra time, beyond `maxRaceSeconds`, for the serial runs that are needed to check the last result. */
 export const maxOvertimeSeconds = 8;
 
+/** Any store gets at least this long to finish its background work before its data counts as wrong. */
+export const minDataTimeoutMs = 5_000;
+
+/**
+ * Returns how long a call may watch the idle store for late data, after a run of the race and after a serial run. That
+ * time is not part of `maxRaceSeconds`. A search takes only a short look, which saves it from shrinking a race whose data
+ * is merely late. The full wait comes before a violation is confirmed.
+ */
+export function planWatches({ stage, dataTimeoutMs = minDataTimeoutMs }: RaceCommand): {
+  readonly raceMs: number;
+  readonly serialMs: number;
+} {
+  if (stage === 'confirm') return { raceMs: dataTimeoutMs, serialMs: minDataTimeoutMs };
+  return { raceMs: stage === 'search' ? 1_000 : 0, serialMs: 0 };
+}
+
+/** Returns the longest time that a call can take if the store answers every request, in seconds. */
+export function maxCallSeconds(command: RaceCommand): number {
+  const { raceMs, serialMs } = planWatches(command);
+  return maxRaceSeconds(command) + maxOvertimeSeconds + (raceMs + serialMs) / 1000;
+}
+
 /**
  * The thresholds for confirming a failure: at least `runs` repetitions over `seconds`, with `hits` unexplained results.
  * Every serial order runs as often as the race. If the store were merely nondeterministic, the probability that its first
@@ -140,8 +172,14 @@ export const confirmation: {
 export const listOwners = ({ sessions }: Race<unknown>): readonly number[] =>
   sessions.flatMap((commands, session) => commands.map(() => session));
 
-/** `value` is canonical JSON, and `refused` is the store's error. Only a run during a fault records an `unknown` outcome. */
-export type Reply = { readonly value: string } | { readonly refused: string } | { readonly unknown: string };
+/**
+ * `value` is canonical JSON, and `refused` is the store's error. `isAborted` is set if the client threw `Aborted`.
+ * `unknown` is any other error, after which the command may or may not take effect. A serial run never records one.
+ */
+export type Reply =
+  | { readonly value: string }
+  | { readonly refused: string; readonly isAborted?: true }
+  | { readonly unknown: string };
 
 /** A dump, in which each facet is its canonical JSON. */
 export type RaceData = { readonly [object: string]: { readonly [facet: string]: string } };
@@ -151,7 +189,12 @@ export type RaceRun = {
   readonly replies: readonly Reply[];
   /** When each command was sent and answered, on a logical clock that ticks at each of those events. */
   readonly spans: readonly (readonly [sent: number, answered: number])[];
-  /** The store's data after the race. Missing if a fault prevented reading it. */
+  /**
+   * The commands whose refusal or error a serial order must give too. It leaves out an abort, a refusal during a fault, and
+   * the refusal of a request whose repetition was in flight.
+   */
+  readonly unexcused?: readonly number[];
+  /** The store's data after the race. Missing if a fault or an error prevented reading it. */
   readonly data?: RaceData;
   /** Set if the data violates an invariant, such as a unique constraint. It describes the violation. */
   readonly problem?: string;
@@ -174,12 +217,18 @@ export type RaceRecord = {
   readonly variation?: string;
   /** Set if the time was up before the serial orders had run as often as needed. */
   readonly isCutShort?: true;
+  /**
+   * Set if the data still changed this many milliseconds after the replies, although it had seemed settled. The record
+   * then has no results, because they were read too early.
+   */
+  readonly lateMs?: number;
   /** The replies to the setup commands. Set in the stage `orders`. */
   readonly setupReplies?: readonly Reply[];
   /** Whether the store claims that it stays linearizable while nodes fail. Set in the stage `orders`. */
   readonly survivesFailovers?: boolean;
   /**
-   * Set if the stage `fault` stopped at a request with an unknown outcome: a racing command, a reset or a setup command.
+   * Set if a request had an unknown outcome. That is a racing command, or in the stage `fault` also a reset or a setup
+   * command.
    */
   readonly interruption?: 'error' | 'timeout';
 };

@@ -91,6 +91,8 @@ export interface CommandSupport {
     readonly unguardedGenerator: RaceSyntax['generator'];
     /** Whether races can be checked against a weaker model than serializability, such as snapshot isolation. */
     readonly knowsIsolationLevels: boolean;
+    /** Whether all sessions use the same node, whatever the claim. */
+    readonly usesOneNode: boolean;
   };
   /** Whether the commands are the operations of a service, which may work on in the background. */
   readonly isService: boolean;
@@ -129,6 +131,9 @@ export function withoutRepeats<Sent extends { readonly type: string; readonly in
 /** The name of an object before and after a command, such as `table users`. It is null while the object does not exist. */
 export type ObjectChange = readonly [before: string | null, after: string | null];
 
+/** The command at `fileLine` restores a setting, such as `search_path`, that `file` has changed. */
+export type Reset = { readonly setting: string; readonly file: string; readonly fileLine: string };
+
 export interface CommandFile {
   /** `session` is set if the command changes only its connection. It names the setting or object that it changes. `ends` names those that the command removes. */
   readonly commands: readonly {
@@ -139,6 +144,7 @@ export interface CommandFile {
   }[];
   /** The lines and files that are not sent, each with its position. */
   readonly skipped: readonly string[];
+  readonly resets?: readonly Reset[];
   /**
    * Set if a command may act outside its node, such as by writing a file. It gives the first one's line and the reason,
    * without a final period.
@@ -152,6 +158,7 @@ export type FileSummary = {
   readonly skipped: readonly string[];
   /** The objects that the commands create and drop again, with the `fileLine` of both commands. Omitted if there are none. */
   readonly dropped?: readonly { readonly object: string; readonly createdAt: string; readonly droppedAt: string }[];
+  readonly resets?: readonly Reset[];
 };
 
 /**

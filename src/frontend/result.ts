@@ -20,6 +20,8 @@ export interface Result {
   readonly reasons: readonly string[];
   /** The crashes, stalls and violated claims of the run in `folder`. Empty unless the verdict is `failed`. */
   readonly incidents: readonly ResultIncident[];
+  /** The lines that show the commands behind the verdict, in the workloads `commands` and `races`. Otherwise empty. */
+  readonly commands: readonly string[];
   /** Set if some failures were like an entry in the folder of failures. If the verdict is `passed`, all were tolerated. */
   readonly known?: KnownFailures;
   /** A sentence that names the faults that the failure needs. Null unless shrinking has shown them. */
@@ -48,6 +50,7 @@ export const bareResult = ({ exitCode, headline, reasons, known }: Judgement): R
   reasons,
   ...(known && { known }),
   incidents: [],
+  commands: [],
   cause: null,
   folder: null,
   report: null,

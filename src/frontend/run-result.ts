@@ -1,6 +1,7 @@
 /** Builds the result of a command from its verdict and from the run that it saved. */
 import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
+import { commandLines } from '../../reports/index.ts';
 import { type Judgement, type Result, bareResult } from './result.ts';
 import type { CommandRecord } from '../report/run-summary.ts';
 import { scriptFile } from '../run/results/stored-plan.ts';
@@ -20,6 +21,7 @@ export function runResult(outcome: Judgement, run: ReportedRun | null, store: st
   return {
     ...bareResult(outcome),
     incidents,
+    commands: showsVerdict && (outcome.exitCode === 1 || report.commandEvidence?.refusal) ? commandLines(report) : [],
     cause: incidents[0]?.cause ?? null,
     folder: locate('.'),
     report: locate('index.html'),

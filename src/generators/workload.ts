@@ -303,6 +303,8 @@ export interface WorkloadPlan {
   readonly concurrency: number;
   /** How long the replicas may take to converge. Final reads that miss an update are repeated for that long. */
   readonly convergesWithin?: Duration | undefined;
+  /** The same time, but only if the user or the store's definition has stated it. */
+  readonly statedConvergence?: Duration | undefined;
   readonly screening?: Screening | undefined;
   readonly hasFaults?: boolean;
   /** Whether the operations so far violate the workload's property. It checks the whole history, so ask rarely. */

@@ -113,9 +113,14 @@ export async function recordHere(
   files?: RecordFiles,
 ): Promise<Recorded> {
   const attempts = isConfined ? new BlockedAttempts() : undefined;
-  const listBlocked = () => listRelevant(attempts?.list() ?? [], settings.test.system);
+  const { system } = settings.test;
+  const listBlocked = () => listRelevant(attempts?.list() ?? [], system);
+  const start = () => deployAndDrive(settings, attempts, files);
+  const log = (entry: string): void => files?.log.write(entry);
   try {
-    return { ...(await deployAndDrive(settings, attempts, files)), blocked: listBlocked() };
+    const recorded = await ((system.kind === 'store' ? system.captureClientOutput?.(log, start) : undefined) ??
+      start());
+    return { ...recorded, blocked: listBlocked() };
   } catch (error) {
     throw addBlocked(error, listBlocked());
   }

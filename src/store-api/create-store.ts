@@ -13,6 +13,7 @@ import type { ConnectionContext, Endpoint } from '../protocol/store-node.ts';
 import type { StoreSystem } from '../protocol/system.ts';
 import { clientScope, normalizeAddress } from './address-translation.ts';
 import { AuxiliaryNodes } from './auxiliary-nodes.ts';
+import { captureClientOutput } from './client-output.ts';
 import { CommandClient } from './command-client.ts';
 import { describeSupport, findCommands, hasOwnCommands } from './commands/command-calls.ts';
 import type { NodeSettings, StoreAddress, StoreClient, StoreDefinition, StoreNode } from './definition.ts';
@@ -99,6 +100,7 @@ export function createStore<C extends StoreClient>(
     answeredBy: (opened, type) => store.answeredBy?.(asConnection(opened).client, type),
     isReady: (opened) => isReady(store, asConnection(opened)),
     ...adaptHooks(store),
+    captureClientOutput,
     client: (context) => new CommandClient(context, context.nodes.filter(servesClients), store.idempotent),
     claims({ values }, nodes) {
       checkNodeCount(store, nodes.length);

@@ -21,6 +21,16 @@ export class Redirect extends Refused {
   }
 }
 
+/**
+ * Thrown by a client when the store gave up an operation because of a concurrent one, as it does with the victim of a
+ * deadlock. The workload `races` accepts such a refusal even if no serial order gives it.
+ */
+export class Aborted extends Refused {
+  readonly isAborted = true;
+}
+
+export const isAborted = (error: unknown): error is Aborted => isRefused(error) && 'isAborted' in error;
+
 export const isRedirect = (error: unknown): error is Redirect => isRefused(error) && 'redirectTo' in error;
 
 /**

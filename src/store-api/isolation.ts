@@ -10,6 +10,9 @@ const owners = new AsyncLocalStorage<(error: unknown) => void>();
 /** Runs third-party code. `owner` receives every uncaught error that the code causes, now or later. */
 export const isolated = <T>(owner: (error: unknown) => void, run: () => T): T => owners.run(owner, run);
 
+/** Whether the running code was started by third-party code that `isolated` has called. */
+export const isIsolated = (): boolean => owners.getStore() !== undefined;
+
 /**
  * Passes an uncaught error to its owner. Call it from the process's error handlers. Returns false if no isolated code
  * caused the error.

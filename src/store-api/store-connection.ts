@@ -14,6 +14,7 @@ import { type RequestBody, type ResponseBody, errorBody } from '../protocol/wire
 import type { ConnectionScope } from './address-translation.ts';
 import { type CommandConnection, type CommandDefinition, callCommandHook } from './commands/command-calls.ts';
 import { isolated } from './isolation.ts';
+import { rejectIfOutOfFiles } from './open-files.ts';
 import { type OwnFunctions, callOwnFunction, listOwnFunctions } from './own-functions.ts';
 import { pad, unpad } from './padding.ts';
 import type { ExtendedStoreClient, StoreAddress, StoreClient, StoreDefinition } from './definition.ts';
@@ -284,7 +285,10 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Nod
     const client = await new Promise<C>((resolve, reject) => {
       const owner = (error: unknown): void => (connection === null ? reject(error) : connection.#lose(error));
       isolated(owner, () => scope(async () => await make(address))).then(resolve, reject);
-    }).catch(rethrowRedacted);
+    }).catch((error: unknown) => {
+      rejectIfOutOfFiles(error);
+      return rethrowRedacted(error);
+    });
     return (connection = new StoreConnection(client, address, prefix, numbers, scope));
   }
 
@@ -303,6 +307,7 @@ export class StoreConnection<C extends StoreClient = StoreClient> implements Nod
       const outlives = isRaceCommand(body['value']) && body['value'].stage === 'fault';
       return await (outlives ? this.#runDetached(call) : this.run(() => countRequests(requests, call)));
     } catch (error) {
+      rejectIfOutOfFiles(error);
       if (isRedirect(error))
         return {
           ...errorBody(codes.temporarilyUnavailable, formatErrorChain(error)),

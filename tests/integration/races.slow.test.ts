@@ -22,7 +22,10 @@ it('a lost update is shrunk and reported, and check finds it without the store',
   const { code, out } = await race(project, balances, '--set mistake=lost-update');
   expect([code, out]).toEqual([1, expect.stringMatching(/no serial order \(deposit \| \w+\)[^]*In the order B, A/)]);
   expect(readFileSync(project.path('store/latest/bug-report.md'), 'utf8')).toContain('| Session A | Session B |');
-  expect(await project.harness('check', 'store/latest')).toMatchObject({ code: 1 });
+  expect(await project.evaluate("return await check('store/latest');")).toMatchObject({
+    exitCode: 1,
+    commands: expect.arrayContaining([expect.stringMatching(/^In the order B, A/)]),
+  });
   expect(await project.harness('check', 'store/latest', '--claim', 'read-committed')).toMatchObject({ code: 254 });
 });
 
@@ -36,6 +39,31 @@ it('replies that vary by themselves are inconclusive, and not a failure', async 
   using project = copyBalances('client.send(command),', 'client.send(command).then(() => Math.random()),');
   const { code, out } = await race(project, './balances.mjs', '--set rounds=1,races=10');
   expect([code, out]).toEqual([2, expect.stringContaining('serial runs varied')]);
+});
+
+it('a refusal that only a race gives is shown, and is allowed once the client calls it an abort', async () => {
+  const refusing = (error: string) =>
+    copyBalances(
+      'client.send(command),',
+      `globalThis.sending ? import('harness-ts').then(({ ${error} }) => Promise.reject(new ${error}('busy')))
+        : (globalThis.sending = client.send(command).finally(() => (globalThis.sending = null))),`,
+    );
+  using refused = refusing('Refused');
+  const { code, out } = await race(refused, './balances.mjs', '--set rounds=1,races=2');
+  expect([code, out]).toEqual([2, expect.stringMatching(/throw Aborted[^]*commands .*[^]*→ refused: busy/)]);
+  using aborted = refusing('Aborted');
+  expect(await race(aborted, './balances.mjs', '--set rounds=1,races=25')).toMatchObject({ code: 0 });
+});
+
+it('a client that leaks connections ends the run with a message', async () => {
+  using project = copyBalances(
+    'client.send(command),',
+    `import('node:fs').then(({ open }) => open('/dev/null', () => {})).then(() => client.send(command)),`,
+  );
+  const { code, err } = await project.shell(
+    'ulimit -n 256; exec node_modules/.bin/harness test --system ./balances.mjs --workload races --env local --seed 1',
+  );
+  expect([code, err]).toEqual([254, expect.stringContaining('closes every connection')]);
 });
 
 it('a store without reset is refused', async () => {

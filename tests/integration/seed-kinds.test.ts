@@ -9,6 +9,7 @@ import { emptyTotals } from '../../src/campaigns/seeds/seed-totals.ts';
 import { catalogue as builtIn, programCatalogue } from '../../src/catalogue/built-in.ts';
 import type { PlanRequest } from '../../src/run/plan/expand.ts';
 import { describeSeedKinds } from '../../src/frontend/search-reach.ts';
+import { defineStore } from '../../src/store-api/define-store.ts';
 import { stores } from '../../systems/stores/index.ts';
 
 const catalogues = {
@@ -162,4 +163,20 @@ it('the seeds that resume a leader slowly keep the usual workload, whose keys th
     (seed) => swarm.rotation?.kindOf(seed).name === 'slow-resume',
   );
   expect(new Set(seeds.map((seed) => swarm(seed).workload))).toEqual(new Set(['register']));
+});
+
+it('every seed has the node count that the roles of a store need, even before its calibration', () => {
+  const { standalone } = defineStore({
+    name: 'pair',
+    claim: 'linearizable',
+    roles: { front: { count: 1 }, back: { count: 1 } },
+    ports: { client: 1 },
+    command: () => ['true'],
+    client: () => ({ read: async () => null, write: async () => {} }),
+  });
+  const swarm = createSwarm({ system: 'pair', nemesis: ['all'], seed: 0 }, chosen, {
+    ...builtIn,
+    systems: { pair: standalone },
+  });
+  expect(new Set(Array.from({ length: 30 }, (_, seed) => swarm(seed).nodeCount))).toEqual(new Set([2]));
 });

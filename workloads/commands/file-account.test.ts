@@ -34,6 +34,26 @@ describe("a user's file", () => {
     );
   });
 
+  test('names a setting that an earlier file has changed if a later file has a rejection', () => {
+    const resets = [{ setting: 'search_path', file: 'a.sql', fileLine: 'a.sql:2' }];
+    const judgeRejection = (fileLine: string) =>
+      judge(
+        [
+          { ...summary, input: { commands: 3, skipped: [], resets } },
+          dump('[]'),
+          line(1),
+          line(2),
+          { ...rejected(false), input: { fileLine, command: 'push' } },
+          dump('[1]'),
+        ] as object[],
+        { isScript: false },
+      ).figures?.lines.at(-1);
+    expect(judgeRejection('b.sql:1')).toBe(
+      'The search_path of a.sql was reset at the end of that file. If b.sql:1 needs it, set it in that file too.',
+    );
+    expect(judgeRejection('a.sql:3')).toMatch(/^Rejected at/);
+  });
+
   test('that has too many keys is to be shortened', () => {
     const tooLarge = dump('[]', { mistake: 'dump is too large', isTooLarge: true });
     expect(() => judgeFile(line(1), tooLarge)).toThrow("The store's dump is too large. Shorten the file.");

@@ -56,17 +56,39 @@ export function accountForFile(
   });
   const share = `${formatCount(rejections.length)} of the ${pluralize(summary.commands, 'command')} in the file`;
   const unlisted = rejections.length - maxListed;
+  const resets = describeResets(summary, answered);
   const lines = [
     ...(rejections.length === 0 ? [] : [`The store rejected ${share}.`]),
     ...rejections.slice(0, maxListed).map((text) => `Rejected at ${text}`),
     ...(unlisted > 0 ? [`The history has the other ${pluralize(unlisted, 'rejection')}.`] : []),
+    ...resets,
     ...describeSkipped(summary.skipped),
     ...describeUntested(summary, answered, faults),
   ];
   const isTooMany = 2 * rejections.length > summary.commands || (rejections.length > 0 && !hasChangedDump);
   const idle = hasChangedDump ? undefined : 'no command in the file changed the data that is compared';
-  const gap = isTooMany ? `the store rejected ${share}, first at ${rejections[0]}` : idle;
+  const gap = isTooMany
+    ? `the store rejected ${share}, first at ${[rejections[0], ...resets].join('. ').replace(/\.$/, '')}`
+    : idle;
   return { lines, gap: findUnsent(sent.at(-1), answered.size, summary) ?? gap };
+}
+
+/** Names a setting that may explain a rejection: an earlier file changed it, and the rejected command's file did not. */
+function describeResets(
+  { resets = [] }: FileSummary,
+  answered: ReadonlyMap<string, readonly Operation[]>,
+): readonly string[] {
+  const rejected = [...answered].filter(([, [first]]) => isRejected(resultOf(first!)));
+  return [...groupBy(resets, ({ setting }) => setting)].flatMap(([setting, own]) => {
+    const [{ file, fileLine }] = own;
+    const resetAt = answered.get(fileLine)?.[0]?.called ?? Infinity;
+    const [position] =
+      rejected.find(([at, [first]]) => first!.called > resetAt && !own.some((one) => at.startsWith(`${one.file}:`))) ??
+      [];
+    return position === undefined
+      ? []
+      : `The ${setting} of ${file} was reset at the end of that file. If ${position} needs it, set it in that file too.`;
+  });
 }
 
 function describeSkipped(skipped: readonly string[]): readonly string[] {

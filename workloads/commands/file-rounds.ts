@@ -15,7 +15,7 @@ interface FilePlan {
   readonly hasFailed?: (() => boolean) | undefined;
 }
 
-export function* playFile({ commands, skipped }: CommandFile, plan: FilePlan, random: Random): Steps {
+export function* playFile({ commands, skipped, resets = [] }: CommandFile, plan: FilePlan, random: Random): Steps {
   const calls = new Calls(plan.dump, plan.hasFailed);
   const lifetimes = listLifetimes(commands);
   const dropped = lifetimes.map((one) => ({
@@ -23,7 +23,12 @@ export function* playFile({ commands, skipped }: CommandFile, plan: FilePlan, ra
     createdAt: commands[one.created]!.value.fileLine,
     droppedAt: commands[one.dropped]!.value.fileLine,
   }));
-  const summary = { commands: commands.length, skipped, ...(dropped.length > 0 && { dropped }) };
+  const summary = {
+    commands: commands.length,
+    skipped,
+    ...(dropped.length > 0 && { dropped }),
+    ...(resets.length > 0 && { resets }),
+  };
   if ((yield* calls.describe(summary)) === undefined) return;
   if (!(yield* calls.dumpEmptyStore())) return;
   const session = new Map<string, FileCommand>();

@@ -9,7 +9,7 @@
  *
  * One client makes all calls, so no command is in flight during a dump.
  */
-import { UsageError, messageOf } from '../../src/core/errors.ts';
+import { UsageError, isUsageError, messageOf } from '../../src/core/errors.ts';
 import type { Json } from '../../src/core/json.ts';
 import { type Random, logUniform } from '../../src/core/random.ts';
 import { type Duration, type Instant, nanoseconds, plus, seconds } from '../../src/core/time.ts';
@@ -195,6 +195,7 @@ export function blameDefinition<T>(draw: () => T): T {
   try {
     return draw();
   } catch (cause) {
+    if (isUsageError(cause)) throw cause;
     const rule = 'It must return a function, and that function must return a command as JSON';
     throw new UsageError(`The generator of the store's commands failed: ${messageOf(cause)}. ${rule}.`, { cause });
   }

@@ -12,7 +12,7 @@ import {
 } from '../../src/core/store-commands.ts';
 import { type Breach, type Ruling, isAccepted, pointOf } from './rules.ts';
 
-function countEach(kinds: readonly string[]): Record<string, number> {
+export function countEach(kinds: readonly string[]): Record<string, number> {
   const counts = new Map<string, number>();
   for (const kind of kinds) counts.set(kind, (counts.get(kind) ?? 0) + 1);
   return Object.fromEntries(counts);

@@ -2,7 +2,7 @@
 import type { RaceEvidence, RaceStep } from '../../src/core/command-evidence.ts';
 import { formatCommand } from '../../src/core/command-syntax.ts';
 import { hasOrders, indexRuns } from '../../src/core/races/explain.ts';
-import { findMismatch, findPrecedence, listOrders } from '../../src/core/races/orders.ts';
+import { findError, findMismatch, findPrecedence, listInterleavings, listOrders } from '../../src/core/races/orders.ts';
 import {
   type Race,
   type RaceRecord,
@@ -83,12 +83,17 @@ function listMisses(
   race: Race,
   { model, serialRuns }: RaceRecord,
   result: RaceRun,
+  required: readonly number[],
 ): RaceEvidence['orders'] {
-  if (result.problem !== undefined || !hasOrders(race, model)) return [];
+  const failed = findError(result);
+  if (failed === undefined && (result.problem !== undefined || !hasOrders(race, model))) return [];
   const labels = labelCommands(race);
   const findRun = indexRuns(serialRuns);
   const compare = (serial: SerialRun): Miss => {
-    const mismatch = findMismatch(serial, (command) => result.replies[command]!, result.data)!;
+    const mismatch =
+      failed === undefined
+        ? findMismatch(serial, (command) => result.replies[command]!, result.data)!
+        : { command: failed };
     if ('command' in mismatch) {
       const { command } = mismatch;
       const steps = syntax.steps?.(race.sessions.flat()[command]!);
@@ -105,17 +110,22 @@ function listMisses(
       race: formatValue(result.data ?? {}, mismatch),
     };
   };
-  return listOrders(result, findPrecedence(race, result, model)).map((order) =>
-    Object.assign({ order: order.map((command) => labels[command]!) }, compare(findRun({ order })!)),
-  );
+  const orders =
+    failed === undefined ? listOrders(result, findPrecedence(race, result, model), required) : listInterleavings(race);
+  // The call may have ended before every order had run after an error.
+  return orders
+    .flatMap((order) => findRun({ order }) ?? [])
+    .map((serial) => Object.assign({ order: serial.order.map((command) => labels[command]!) }, compare(serial)));
 }
 
+/** `required` are the refused commands that the listed orders must contain. */
 export const collectRaceEvidence = (
   syntax: RaceSyntax,
   race: Race,
   record: RaceRecord,
   result: RaceRun,
   rate: Pick<RaceEvidence, 'hits' | 'runs' | 'fault'>,
+  required: readonly number[] = [],
 ): RaceEvidence => ({
   setup: race.setup.flatMap(
     (command) => syntax.steps?.(command).map(({ text }) => text) ?? formatCommand(syntax, command),
@@ -127,6 +137,6 @@ export const collectRaceEvidence = (
     result.data === undefined
       ? ['not read']
       : Object.entries(result.data).map(([object, facets]) => `${object}: ${formatObject(facets)}`),
-  orders: listMisses(syntax, race, record, result),
+  orders: listMisses(syntax, race, record, result, required),
   ...rate,
 });

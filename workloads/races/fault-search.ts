@@ -52,8 +52,8 @@ const load = { min: 0.2, max: 3 };
 const failover = { min: 2, max: 8, held: 0.8 };
 /** The client starts repeating a race this many seconds before the fault, so that the fault can interrupt a command. */
 const lead = { min: 0.05, max: 0.25 };
-/** A recovering store may briefly return wrong data. The client waits at most this long for such data to become correct. */
-const maxDataTimeout = seconds(20);
+/** A recovering store may briefly return wrong data. It gets this long to correct that, unless its bound is shorter. */
+const maxRecoveryTime = seconds(20);
 /**
  * The probabilities of two variants of a race on a cluster:
  *
@@ -227,7 +227,7 @@ export class FaultSearch {
       startsAfterMs: wait === undefined ? 0 : Math.round(1000 * (leadTime + wait)),
       // If the fault lasts longer than this, the scheduler holds back the client's next call until the fault has healed.
       endsAfterMs: Math.round(1000 * (leadTime + loadTime)),
-      dataTimeoutMs: Math.min(dump.within, maxDataTimeout) / 1e6,
+      dataTimeoutMs: Math.max(calls.dataTimeoutMs, Math.min(dump.within, maxRecoveryTime) / 1e6),
       firstNode,
       setupReplies: orders.setupReplies ?? [],
       serialRuns: orders.serialRuns,

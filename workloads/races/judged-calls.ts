@@ -34,6 +34,9 @@ function judgeCall(operation: Operation): Judged {
  * - A race that overlapped a fault by accident. A race that was meant to run during a fault is kept.
  * - All races after a call with an unknown outcome.
  * - All races after a fault that the store need not survive, such as a corrupted file.
+ *
+ * Once a racing command has had an error without a fault, it could take effect at any time. From then on, no result counts
+ * as unexplained.
  */
 export function judgeCalls(calls: readonly Operation[], { faults }: RunContext): readonly Judged[] {
   const end = Math.min(
@@ -42,8 +45,26 @@ export function judgeCalls(calls: readonly Operation[], { faults }: RunContext):
   );
   const isCalm = ({ invokedAt, completedAt }: Operation): boolean =>
     faults.every(({ begunAt, endedAt }) => begunAt > completedAt || endedAt < invokedAt);
-  return calls
-    .filter((one) => isAccepted(one) && one.completedAt <= end)
-    .map(judgeCall)
-    .filter(({ stage, operation }) => stage === 'fault' || isCalm(operation));
+  const all = calls.filter((one) => isAccepted(one) && one.completedAt <= end).map(judgeCall);
+  const erredAt = all.find(hasError)?.operation.invokedAt ?? Infinity;
+  return all
+    .filter(({ stage, operation }) => stage === 'fault' || isCalm(operation))
+    .map((call) =>
+      call.operation.invokedAt < erredAt ? call : Object.assign(call, { unexplained: [], hits: 0, isConfirmed: false }),
+    );
+}
+
+/** Whether a racing command had an error with an unknown outcome, although the race was not meant to meet a fault. */
+export const hasError = ({ stage, record }: Judged): boolean => stage !== 'fault' && record.interruption !== undefined;
+
+/**
+ * Groups the calls by the drawn race that they examine: its first runs, and any shrinking and confirmation. It leaves out
+ * an examination that ended with late data, because the workload has then started it again.
+ */
+export function listExaminations(judged: readonly Judged[]): readonly (readonly Judged[])[] {
+  const groups: Judged[][] = [];
+  for (const call of judged.filter(({ stage }) => stage !== 'orders' && stage !== 'fault'))
+    if (call.stage === 'search' || groups.length === 0) groups.push([call]);
+    else groups.at(-1)?.push(call);
+  return groups.filter((calls) => calls.every(({ record }) => record.lateMs === undefined));
 }

@@ -1,5 +1,12 @@
 /** Makes the calls of the workload `races`, and remembers what the next race needs, such as the names of the objects. */
-import type { Race, RaceCommand, RaceModel, RaceOutput, RaceRecord } from '../../src/core/race.ts';
+import {
+  type Race,
+  type RaceCommand,
+  type RaceModel,
+  type RaceOutput,
+  type RaceRecord,
+  minDataTimeoutMs,
+} from '../../src/core/race.ts';
 import { type RaceRuling, ruleOnRace } from '../../src/core/races/explain.ts';
 import { Calls, type Steps, hasInternalError, retries } from '../commands/calls.ts';
 
@@ -11,6 +18,12 @@ export type Result = RaceRuling & { readonly record: RaceRecord };
  */
 const confirmingSettleFactor = 5;
 
+/** If data arrives late, the settling time becomes this multiple of the delay. */
+const lateSettleFactor = 1.5;
+
+/** What a call looks for: a result that no serial order gives, or a refusal or an error that only the race gives. */
+export type Goal = Pick<RaceCommand, 'seeksRefusal'>;
+
 export class RaceCalls extends Calls {
   /**
    * The store's guarantee for concurrent commands, such as `serializable`. The client reports it with the result of each
@@ -19,22 +32,29 @@ export class RaceCalls extends Calls {
   model: RaceModel = 'constraints';
   /** `--set settle`: how long the data must stay unchanged after a race before it is compared. */
   settlesForMs = 0;
+  /** How long data that no serial order gives must stay unchanged before it counts. */
+  dataTimeoutMs: number = minDataTimeoutMs;
+  /** The settling time that late data has shown to be necessary. */
+  #neededMs = 0;
 
   toCommand(race: Race, stage: RaceCommand['stage'], runs: number): RaceCommand {
-    return { race, stage, runs, settlesForMs: this.settlesForMs * (stage === 'confirm' ? confirmingSettleFactor : 1) };
+    const givenMs = this.settlesForMs * (stage === 'confirm' ? confirmingSettleFactor : 1);
+    return { race, stage, runs, settlesForMs: Math.max(givenMs, this.#neededMs), dataTimeoutMs: this.dataTimeoutMs };
   }
 
   /**
-   * Runs a race, and compares its results with the serial orders. Returns undefined if the whole test run must end. Any
-   * unknown outcome ends it, because a command without a reply could still arrive during a later race.
+   * Runs a race, and compares its results with the serial orders. Returns undefined if the whole test run must end. A call
+   * with an unknown outcome ends it, because a command without a reply could still arrive during a later race.
    */
-  *race(race: Race, stage: RaceCommand['stage'], runs: number): Steps<Result | undefined> {
+  *race(race: Race, stage: RaceCommand['stage'], runs: number, goal: Goal = {}): Steps<Result | undefined> {
     for (let attempt = 0; attempt < retries.attempts; attempt++) {
-      const outcome = yield* this.send(this.toCommand(race, stage, runs));
+      const outcome = yield* this.send({ ...this.toCommand(race, stage, runs), ...goal });
       if (outcome.type === 'info' || hasInternalError(outcome)) return undefined;
       if (outcome.type === 'ok') {
         const { record } = outcome.value as RaceOutput;
         this.model = record.model;
+        if (record.lateMs !== undefined)
+          this.#neededMs = Math.min(this.dataTimeoutMs, Math.ceil(lateSettleFactor * record.lateMs));
         this.names = Object.keys(record.results.at(-1)?.data ?? {});
         return { ...ruleOnRace(race, record), record };
       }

@@ -5,6 +5,7 @@
  * apply too.
  */
 import { UnsupportedError } from '../../src/core/errors.ts';
+import { minDataTimeoutMs } from '../../src/core/race.ts';
 import type { CommandSupport } from '../../src/core/store-commands.ts';
 import { seconds } from '../../src/core/time.ts';
 import type { Generator } from '../../src/generators/generator.ts';
@@ -12,13 +13,14 @@ import type { Workload, WorkloadPlan } from '../../src/generators/workload.ts';
 import { parseAvoided } from '../commands/avoided-kinds.ts';
 import { createCommandWorkload, dumpRequest, noSupport } from '../commands/commands.ts';
 import { playLastQuietPoint, toGenerator } from '../commands/rounds.ts';
+import { deadlineOf } from '../deadline.ts';
 import { RaceSearch, type SearchPlan } from './search.ts';
 import { judgeRaces } from './verdict.ts';
 
 /** The options of the workload `commands` that mean the same here. */
 const sharedOptions: ReadonlySet<string> = new Set(['deadline', 'avoid', 'disposable']);
 
-function planSearch(support: CommandSupport, plan: WorkloadPlan): SearchPlan {
+export function planSearch(support: CommandSupport, plan: WorkloadPlan): SearchPlan {
   const { races } = support;
   if (races === undefined) throw new UnsupportedError('The store cannot run races.');
   return {
@@ -29,6 +31,7 @@ function planSearch(support: CommandSupport, plan: WorkloadPlan): SearchPlan {
     rounds: Number(plan.values['rounds']),
     races: Number(plan.values['races']),
     settlesForMs: 1000 * Number(plan.values['settle']),
+    dataTimeoutMs: Math.max(minDataTimeoutMs, Math.max(deadlineOf(plan.values), plan.statedConvergence ?? 0) / 1e6),
     avoided: parseAvoided(String(plan.values['avoid'])),
     dump: dumpRequest(plan),
     hasFaults: plan.hasFaults === true,
@@ -69,7 +72,7 @@ function create(support: CommandSupport): Workload {
       },
       {
         name: 'settle',
-        summary: 'Seconds for which the dump must stay the same after each run of a race.',
+        summary: 'Seconds for which the dump must stay the same after each run of a race. Late data raises it.',
         fallback: support.isService ? 0.02 : 0,
         range: [0, 2],
         fractions: true,

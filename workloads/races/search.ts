@@ -1,7 +1,8 @@
 /**
  * Generates the calls of the workload `races`. It draws one race after another, each a few concurrent commands. If no
  * serial order explains a result, it shrinks that race at once, which takes milliseconds on the running store. It then
- * repeats the smallest race many times, to rule out chance.
+ * repeats the smallest race many times, to rule out chance. It does the same with the first refusal or error that only a
+ * race gives.
  */
 import { type Race, type RaceSyntax, confirmation } from '../../src/core/race.ts';
 import { simplifyRace } from '../../src/core/races/race-syntax.ts';
@@ -11,7 +12,7 @@ import { isAvoided } from '../commands/avoided-kinds.ts';
 import type { Steps } from '../commands/calls.ts';
 import { blameDefinition, toJson } from '../commands/rounds.ts';
 import { FaultSearch, type FaultSearchPlan } from './fault-search.ts';
-import { RaceCalls } from './race-calls.ts';
+import { type Goal, RaceCalls, type Result } from './race-calls.ts';
 
 export interface SearchPlan extends FaultSearchPlan {
   readonly support: CommandSupport;
@@ -21,6 +22,7 @@ export interface SearchPlan extends FaultSearchPlan {
   /** The number of races in a round. */
   readonly races: number;
   readonly settlesForMs: number;
+  readonly dataTimeoutMs: number;
   /** The kinds of command that are not sent. */
   readonly avoided: readonly string[];
   readonly hasFaults: boolean;
@@ -38,16 +40,21 @@ const runs = {
 const maxShrinkCalls = 80;
 const maxDraws = 100;
 
+const hasError = ({ record }: Result): boolean => record.interruption !== undefined;
+
 export class RaceSearch {
   readonly #plan: SearchPlan;
   readonly #random: Random;
   readonly #calls: RaceCalls;
+  /** Whether the run has found a refusal that only a race gives. It reports one, and then looks only for violations. */
+  #hasRefusal = false;
 
   constructor(plan: SearchPlan, random: Random) {
     this.#plan = plan;
     this.#random = random;
     this.#calls = new RaceCalls(plan.dump, plan.hasFailed, plan.support.hasVerify);
     this.#calls.settlesForMs = plan.settlesForMs;
+    this.#calls.dataTimeoutMs = plan.dataTimeoutMs;
   }
 
   *play(): Steps {
@@ -78,11 +85,32 @@ export class RaceSearch {
 
   /** Runs a race, and shrinks and confirms it if no serial order explains a result. Returns whether the run can go on. */
   *#examine(drawn: Race): Steps<boolean> {
-    const first = yield* this.#calls.race(drawn, 'search', runs.search);
-    if (first === undefined || first.hits === 0) return first !== undefined;
-    // Shrinking must keep two sessions if the anomaly is a result that no serial order explains. If the anomaly is invalid
-    // data, such as a violated constraint, one session may be enough.
-    const minSessions = first.unexplained[0]?.problem === undefined ? 2 : 1;
+    // The loop ends, because late data raises the settling time, and no data counts as late once that is at its maximum.
+    for (;;) {
+      const first = yield* this.#calls.race(drawn, 'search', runs.search);
+      if (first === undefined) return false;
+      const last = yield* this.#follow(drawn, first);
+      // A command that got an error could still take effect during a later race.
+      if (last === undefined || last.isConfirmed || hasError(first) || hasError(last)) return false;
+      if (last.record.lateMs === undefined) return true;
+    }
+  }
+
+  /** Pursues what the first runs of a race have shown, and returns the last result. */
+  *#follow(drawn: Race, first: Result): Steps<Result | undefined> {
+    if (first.hits > 0 && !hasError(first)) {
+      // Shrinking must keep two sessions if the anomaly is a result that no serial order explains. If the anomaly is
+      // invalid data, such as a violated constraint, one session may be enough.
+      return yield* this.#pursue(drawn, {}, first.unexplained[0]?.problem === undefined ? 2 : 1);
+    }
+    if (first.refused.length === 0 || (this.#hasRefusal && !hasError(first))) return first;
+    const last = yield* this.#pursue(drawn, { seeksRefusal: true }, 2, hasError(first));
+    this.#hasRefusal ||= last !== undefined && last.refused.length > 0;
+    return last;
+  }
+
+  /** Shrinks a race while it still shows what `goal` seeks, and then tries to confirm that. Returns the last result. */
+  *#pursue(drawn: Race, goal: Goal, minSessions: number, expectsErrors = false): Steps<Result | undefined> {
     let race = drawn;
     let runsPerHit = runs.confirm;
     const tried = new Set<string>();
@@ -92,9 +120,9 @@ export class RaceSearch {
         const id = JSON.stringify(smaller);
         if (tried.has(id) || tried.size === maxShrinkCalls) continue;
         tried.add(id);
-        const result = yield* this.#calls.race(smaller, 'shrink', runs.shrink);
-        if (result === undefined) return false;
-        if (result.hits === 0) continue;
+        const result = yield* this.#calls.race(smaller, 'shrink', runs.shrink, goal);
+        if (result === undefined || (hasError(result) && !expectsErrors)) return result;
+        if ((goal.seeksRefusal === true ? result.refused : result.unexplained).length === 0) continue;
         race = smaller;
         isSmaller = true;
         // An anomaly that appeared quickly should also recur quickly, so give up on confirming it sooner. A replay in which
@@ -103,10 +131,10 @@ export class RaceSearch {
         break;
       }
     }
-    const last = yield* this.#calls.race(race, 'confirm', runsPerHit);
+    const last = yield* this.#calls.race(race, 'confirm', runsPerHit, goal);
     // The shrunk race may give varying results even when its commands run serially. It then proves nothing, so try to
     // confirm the original race instead.
-    const isAstray = last?.isDiscarded === true && race !== drawn;
-    return (isAstray ? yield* this.#calls.race(drawn, 'confirm', runs.confirm) : last)?.isConfirmed === false;
+    const isAstray = last?.isDiscarded === true && race !== drawn && !hasError(last);
+    return isAstray ? yield* this.#calls.race(drawn, 'confirm', runs.confirm, goal) : last;
   }
 }

@@ -139,3 +139,73 @@ test('an interruption is not blamed on a hook', () => {
   const open = { ...call('search', 0), type: 'info', completedAt: Infinity };
   expect(judge([...passing, open]).summary).toBe('the run ended during a race');
 });
+
+/** Turns the second increment into a refusal or an error, which the serial runs do not give. */
+function withReply(stage: string, reply: object) {
+  const [result] = call(stage, 0).output.record.results;
+  const serialRuns = cutOff(0).output.record.serialRuns;
+  const results = [{ ...result, replies: [{ value: '1' }, reply], data: toData(1), unexcused: [1] }];
+  return call(stage, 0, { results, serialRuns, ...('unknown' in reply && { interruption: 'error' }) });
+}
+
+test.each([
+  [{ refused: 'not found' }, 'was refused with “not found”', 'refused: not found'],
+  [{ unknown: '500' }, 'failed with “500”', 'unknown: 500'],
+])('the reply %j, which only a race gives, is inconclusive and shown', (reply, outcome, shown) => {
+  expect(judge([...passing, withReply('search', reply), withReply('confirm', reply)])).toMatchObject({
+    valid: 'unknown',
+    summary: `in the race “A: add | B: add”, the command add ${outcome}, which no serial order explains. If the store may abort a command because of a concurrent one, throw Aborted from the client for that error. If it must not, return the error as the reply, so that such a race fails the run`,
+    tally: { hasRaceRefusal: true },
+    evidence: { refusal: { steps: [{ reply: '1' }, { reply: shown }], orders: { length: 2 } } },
+  });
+});
+
+test.each([
+  [
+    'a violation after a refusal counts',
+    [withReply('search', { refused: '' }), ...suspect, call('confirm', 10)],
+    false,
+  ],
+  ['one after an error does not', [withReply('search', { unknown: '' }), ...suspect, call('confirm', 10)], 'unknown'],
+  [
+    'a refusal does not count if the serial runs vary',
+    [...passing, withReply('search', { refused: '' }), call('confirm', 0, { variation: 'a reply varied' })],
+    true,
+  ],
+  [
+    'a suspect whose data was only late does not count',
+    [...suspect, call('confirm', 0, { results: [], lateMs: 300 })],
+    true,
+  ],
+])('%s', (_, calls, valid) => {
+  expect(judge(calls).valid).toBe(valid);
+});
+
+/** Returns `count` races of the command `join`. */
+const joins = (count: number, more: object, fields = {}) =>
+  Array.from({ length: count }, () => ({
+    ...call('search', 0, more),
+    input: { race: { setup: [], sessions: [['join'], ['join']], ...fields }, stage: 'search' },
+  }));
+const varied = { variation: 'a reply was 1, and then 2' };
+const allRefused = {
+  ...varied,
+  results: [],
+  serialRuns: [{ order: [0, 1], replies: [{ refused: '' }, { refused: '' }] }],
+};
+
+test.each([
+  ['was discarded in all of five races', joins(5, varied), 'unknown'],
+  ['was discarded in all of four races', joins(4, varied), true],
+  ['was judged once', [...joins(5, varied), ...joins(1, {})], true],
+  ['was never accepted', joins(5, allRefused), true],
+  ['is exempt from serial orders', joins(5, varied, { skipsOrders: true }), true],
+])('a kind of command that %s', (_, calls, valid) => {
+  expect(judge([...passing, ...calls]).valid).toBe(valid);
+});
+
+test('a pass lists the kinds that are exempt', () => {
+  expect(judge([...passing, ...joins(1, {}, { skipsOrders: true })]).figures?.lines).toContain(
+    'These kinds of command raced only where no serial order is promised: join.',
+  );
+});

@@ -3,13 +3,19 @@
  * replicas, takes precedence over a failed race.
  */
 import type { Operation } from 'knossos-ts';
-import { type CommandTally, type RaceCounts, describeCommandCounts } from '../../src/core/command-tally.ts';
+import {
+  type CommandTally,
+  type RaceCounts,
+  describeCommandCounts,
+  discardAdvice,
+  findUnjudgedKinds,
+} from '../../src/core/command-tally.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
-import { hasOrders } from '../../src/core/races/explain.ts';
-import { compareSerialRuns, isRefusal, listAllOrders } from '../../src/core/races/orders.ts';
-import { confirmation, isRaceCommand, listOwners, type RaceFailure, type RaceSyntax } from '../../src/core/race.ts';
+import { listInterleavings } from '../../src/core/races/orders.ts';
+import { confirmation, isRaceCommand, type RaceFailure, type RaceSyntax } from '../../src/core/race.ts';
 import { formatRace, listLeafKinds } from '../../src/core/races/race-syntax.ts';
 import { type CommandSupport, runCommand } from '../../src/core/store-commands.ts';
+import { formatElapsed } from '../../src/core/time-format.ts';
 import type { PropertyResult, RunContext } from '../../src/generators/workload.ts';
 import { shorten } from '../commands/breach-text.ts';
 import { judgeCommands } from '../commands/verdict.ts';
@@ -21,7 +27,9 @@ import {
   judgeFaultyRaces,
   listFaultsDuring,
 } from './faulty-races.ts';
-import { type Judged, judgeCalls } from './judged-calls.ts';
+import { type Judged, judgeCalls, listExaminations } from './judged-calls.ts';
+import { countKinds, countRaces } from './race-counts.ts';
+import { findRefusal } from './refusals.ts';
 
 /**
  * The minimum numbers of races that a run needs to pass. With fewer, it is inconclusive.
@@ -42,7 +50,11 @@ export function judgeRaces(support: CommandSupport, operations: readonly Operati
   const calls = operations.filter(({ f, input }) => f === runCommand && isRaceCommand(input));
   const judged = judgeCalls(calls, run);
   const faulty = judgeFaultyRaces(judged, run);
-  const counts = { ...(base.tally as CommandTally).counts, races: countRaces(judged, faulty.races) };
+  const counts = {
+    ...(base.tally as CommandTally).counts,
+    races: countRaces(judged, faulty.races),
+    raceKinds: countKinds(races, judged),
+  };
   const tally = { ...(base.tally as CommandTally), counts };
   const discarded = describeDiscarded(races, judged);
   const figures = {
@@ -51,6 +63,7 @@ export function judgeRaces(support: CommandSupport, operations: readonly Operati
       ...describeCommandCounts(counts),
       ...describeModel(judged),
       ...discarded,
+      ...describeLateData(judged),
       ...describeLingering(faulty.lingering),
       ...describeQuietFaults(judged, run),
     ],
@@ -61,68 +74,32 @@ export function judgeRaces(support: CommandSupport, operations: readonly Operati
   const torn = faulty.races.find(({ ruling }) => ruling === 'confirmed');
   if (torn !== undefined)
     return { ...describeFailure(races, torn.hits.at(-1)!, run, { ...tally, needsTiming: true }, torn), figures };
+  const examinations = listExaminations(judged);
+  const refusal = findRefusal(races, examinations);
   const doubt =
+    refusal?.reason ??
     (base.valid === true ? undefined : base.summary) ??
-    findUnconfirmed(races, judged) ??
+    findUnconfirmed(races, examinations) ??
     findRareFault(races, faulty.races) ??
     findUnfinished(calls.at(-1)) ??
     (run.isScript ? undefined : findManyDiscards(counts.races, discarded));
-  const shortage = run.isScript ? undefined : (findShortage(counts.races) ?? findUnusedFaults(counts.races, calls));
+  const shortage = run.isScript
+    ? undefined
+    : (findUnjudgedKinds(counts, discarded) ??
+      findShortage(counts.races, describeLateData(judged)) ??
+      findUnusedFaults(counts.races, calls));
   const gap = doubt ?? shortage ?? (judged.length === 0 ? 'no race was judged' : undefined);
   return {
     ...base,
     valid: gap === undefined ? true : 'unknown',
     summary: gap ?? `no anomaly in ${pluralize(counts.races.checked, 'race')}`,
     figures,
-    tally: { ...tally, ...(doubt === undefined && gap !== undefined && { isShort: true }) },
-  };
-}
-
-/**
- * Whether commands of different sessions were in flight at once in some repetition of the race. A repetition in which the
- * store rejected every command does not count.
- */
-function hasOverlapped({ race, record }: Judged): boolean {
-  const owners = listOwners(race);
-  return record.results.some(
-    ({ spans, replies }) =>
-      !replies.every(isRefusal) &&
-      spans.some(([sent], one) =>
-        spans.some(([from, to], other) => owners[one] !== owners[other] && from < sent && sent < to),
-      ),
-  );
-}
-
-/**
- * Whether the result of a race depends on which session goes first. The first two serial runs show this: one runs session A
- * and then B, and the other runs B and then A.
- */
-const hasOrderMattered = ({
-  race,
-  record: {
-    model,
-    serialRuns: [forward, backward],
-  },
-}: Judged): boolean =>
-  hasOrders(race, model) &&
-  forward !== undefined &&
-  backward !== undefined &&
-  compareSerialRuns(forward, backward) !== undefined;
-
-function countRaces(judged: readonly Judged[], faulty: readonly FaultyRace[]): RaceCounts {
-  const drawn = judged.filter(({ stage }) => stage === 'search');
-  const checked = drawn.filter(({ isDiscarded }) => !isDiscarded);
-  const late = judged.filter(({ stage, isDiscarded }) => stage === 'confirm' && isDiscarded).length;
-  const duringFaults = faulty.flatMap(({ calls, ruling }) => (ruling === 'discarded' ? [] : calls));
-  return {
-    checked: Math.max(0, checked.length - late),
-    runs: judged.reduce((sum, { record }) => sum + record.runs, 0),
-    overlapped: checked.filter(hasOverlapped).length,
-    compared: checked.filter(({ race, record }) => hasOrders(race, record.model)).length,
-    orderMattered: checked.filter(hasOrderMattered).length,
-    discarded: drawn.length - checked.length + late + faulty.filter(({ ruling }) => ruling === 'discarded').length,
-    faults: duringFaults.length,
-    cutOff: duringFaults.filter(({ record }) => record.interruption !== undefined).length,
+    tally: {
+      ...tally,
+      ...(doubt === undefined && gap !== undefined && { isShort: true }),
+      ...(refusal?.hasRecurred === true && { hasRaceRefusal: true }),
+    },
+    ...(refusal && { evidence: { ...base.evidence, refusal: refusal.evidence } }),
   };
 }
 
@@ -144,31 +121,37 @@ function describeDiscarded(syntax: RaceSyntax, judged: readonly Judged[]): reado
   ];
 }
 
+function describeLateData(judged: readonly Judged[]): readonly string[] {
+  const lateMs = judged.findLast(({ record }) => record.lateMs !== undefined)?.record.lateMs;
+  return lateMs === undefined
+    ? []
+    : [
+        `The data still changed ${formatElapsed(1e6 * lateMs)} after the replies, so the later races waited longer for it.`,
+      ];
+}
+
 /**
  * Returns why the run is inconclusive if a race had a result that no serial order explains, but repeating the race has
  * neither confirmed the anomaly nor shown the commands to be nondeterministic. It describes the first such race.
  */
-function findUnconfirmed(syntax: RaceSyntax, judged: readonly Judged[]): string | undefined {
-  let suspect: Judged | undefined;
-  for (const call of judged.filter(({ stage }) => stage !== 'fault')) {
-    if (call.stage === 'search' && suspect !== undefined) break;
-    if (call.hits > 0) suspect = call;
-    if (call.stage !== 'confirm') continue;
-    if (call.record.variation === undefined && suspect !== undefined)
-      return `no serial order explains a result of “${formatRace(syntax, call.race)}”, but it recurred in only ${formatCount(call.hits)} of ${pluralize(call.record.runs, 'run')}, ${call.record.isCutShort === true ? 'before the time was up' : 'so it may be chance'}`;
-    suspect = undefined;
+function findUnconfirmed(syntax: RaceSyntax, examinations: readonly (readonly Judged[])[]): string | undefined {
+  for (const calls of examinations) {
+    const suspect = calls.findLast(({ hits }) => hits > 0);
+    const last = calls.at(-1)!;
+    if (suspect === undefined || (last.stage === 'confirm' && last.record.variation !== undefined)) continue;
+    const subject = `no serial order explains a result of “${shorten(formatRace(syntax, suspect.race))}”`;
+    if (last.stage !== 'confirm') return `${subject}, but the run ended before that was confirmed`;
+    const why = last.record.isCutShort === true ? 'before the time was up' : 'so it may be chance';
+    return `${subject}, but it recurred in only ${formatCount(last.hits)} of ${pluralize(last.record.runs, 'run')}, ${why}. If the store works in the background, raise --set settle`;
   }
-  return (
-    suspect &&
-    `no serial order explains a result of “${formatRace(syntax, suspect.race)}”, but the run ended before that was confirmed`
-  );
+  return undefined;
 }
 
 function findRareFault(syntax: RaceSyntax, faulty: readonly FaultyRace[]): string | undefined {
   const rare = faulty.find(({ ruling }) => ruling === 'unconfirmed');
   return (
     rare &&
-    `no serial order explains a result of “${formatRace(syntax, rare.hits[0]!.race)}” during ${describeRecurrence(rare)}, but ${rare.hits.length < confirmation.faults ? 'that is too few' : 'too few serial runs have followed'} to rule out chance`
+    `no serial order explains a result of “${shorten(formatRace(syntax, rare.hits[0]!.race))}” during ${describeRecurrence(rare)}, but ${rare.hits.length < confirmation.faults ? 'that is too few' : 'too few serial runs have followed'} to rule out chance`
   );
 }
 
@@ -199,15 +182,22 @@ const findManyDiscards = ({ checked, discarded }: RaceCounts, example: readonly 
     ? [
         `${formatCount(discarded)} of ${pluralize(checked + discarded, 'race')} were discarded, because their serial runs varied or did not finish.`,
         ...example,
-        'Check that the reset removes everything, and leave ids and times out of the replies and the dump',
+        discardAdvice,
       ].join(' ')
     : undefined;
 
-function findShortage({ overlapped, compared, orderMattered }: RaceCounts): string | undefined {
+/** `late` has at most one sentence about late data, which makes races slow, so that fewer fit into the time limit. */
+function findShortage(
+  { overlapped, compared, orderMattered }: RaceCounts,
+  late: readonly string[],
+): string | undefined {
+  const lateAdvice = late
+    .map((one) => `. ${one} Raise --set settle, and --time-limit if that has ended the run`)
+    .join('');
   if (overlapped < minRaces.overlapped)
-    return `the commands overlapped in only ${pluralize(overlapped, 'race')}, and ${minRaces.overlapped} are needed. Raise --set races`;
+    return `the commands overlapped in only ${pluralize(overlapped, 'race')}, and ${minRaces.overlapped} are needed. Raise --set races${lateAdvice}`;
   return compared > 0 && orderMattered < minRaces.orderMattered
-    ? `the order mattered in only ${pluralize(orderMattered, 'race')}, and ${minRaces.orderMattered} are needed. Let the commands use fewer keys, or raise --set races`
+    ? `the order mattered in only ${pluralize(orderMattered, 'race')}, and ${minRaces.orderMattered} are needed. Let the commands use fewer keys, or raise --set races${lateAdvice}`
     : undefined;
 }
 
@@ -215,7 +205,7 @@ const describeRace = ({ race, record, unexplained }: Judged): Omit<RaceFailure, 
   race,
   model: record.model,
   result: unexplained[0]!,
-  orders: listAllOrders(race).filter(({ length }) => length === race.sessions.flat().length),
+  orders: listInterleavings(race),
   objects: [...new Set([...record.results, ...record.serialRuns].flatMap(({ data }) => Object.keys(data ?? {})))],
 });
 

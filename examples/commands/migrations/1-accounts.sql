@@ -1,4 +1,4 @@
--- An example for PostgreSQL. These settings hold until the connection ends.
+-- An example for PostgreSQL. The search path holds until the end of this file.
 CREATE SCHEMA bank;
 SET search_path = bank;
 SET datestyle = 'SQL, DMY';

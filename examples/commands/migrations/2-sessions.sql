@@ -1,3 +1,5 @@
+SET search_path = bank;
+
 -- A crash empties an unlogged table, and the standbys do not have its rows.
 CREATE UNLOGGED TABLE sessions (token text PRIMARY KEY, account integer REFERENCES accounts);
 

@@ -18,6 +18,7 @@ import { groupName, lostWriteLines, groupSuffix } from '../../groups.ts';
 import { endedBefore, getIncidentFaults, incidentTime, isNeeded } from '../../incidents.ts';
 import {
   formatOperation,
+  abridge,
   clip,
   countCalls,
   tally,
@@ -159,7 +160,7 @@ const contextList = (
       hint !== undefined &&
       html`<div class="hint" data-context="hint">
         <dt>Unverified hint</dt>
-        <dd>${clip(printable(hint), 600)}</dd>
+        <dd>${abridge(printable(hint), 600)}</dd>
       </div>`
     }
   </dl>`;

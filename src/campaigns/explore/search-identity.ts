@@ -77,7 +77,7 @@ function digest(files: readonly Binary[], settings: readonly string[] = []): str
 async function listStartedBinaries(setup: Setup, signal: AbortSignal): Promise<readonly Binary[]> {
   const { system } = planTest(setup, setup.request.seed);
   if (system.kind !== 'store') return [];
-  const completed = (): Test => planCalibration(setup, setup.request.nodeCount ?? 3, 1);
+  const completed = (): Test => planCalibration(setup, setup.request.nodeCount ?? system.nodeCount ?? 3, 1);
   using grace = new GracePeriod(signal, system);
   const settings = { ...unsavedRun, test: completed(), completed, environment: grace.cuttingOff, signal };
   // If the store does not start, the first seed reports that, with its logs.

@@ -62,7 +62,9 @@ export function createSwarm(
   const choice = { ...chosen.environment, reason: chosen.reason };
   const widest = expandWidest(request, (one) => expand(one, choice, catalogue));
   const isFixed = membersOf(widest.system).length > 0;
-  const nodeCount = isFixed ? widest.plan.nodes.length : (request.nodeCount ?? widest.bug?.nodeCount);
+  // Keep the node count that a store defines, for example through its roles, because it may not work with any other.
+  const ownCount = widest.system.kind === 'store' ? widest.system.nodeCount : widest.bug?.nodeCount;
+  const nodeCount = isFixed ? widest.plan.nodes.length : (request.nodeCount ?? ownCount);
   const nemesisInterval = request.nemesisInterval ?? widest.bug?.nemesisInterval;
   // Name a store's workload explicitly, because the drawn options are valid only for that workload. A worker thread
   // could not derive it: the default depends on the client's functions, which are unknown until the store has started.

@@ -225,10 +225,14 @@ export class SeedPlaces {
 /**
  * Whether a result is final, so that the seed is not retried in another environment. Two kinds of inconclusive result
  * are final too. If the seed was too short, a retry would not help. If it showed a failure that could not be confirmed,
- * a passing retry would hide that failure.
+ * or a refusal that only a race gives, a passing retry would hide that.
  */
 const isDecided = ({ result, screened }: Pick<PlacedResult, 'result' | 'screened'>): boolean =>
-  screened !== undefined || isConclusive(result) || isOnlyShort(result) || result.cutAt !== undefined;
+  screened !== undefined ||
+  isConclusive(result) ||
+  isOnlyShort(result) ||
+  result.commandTally?.hasRaceRefusal === true ||
+  result.cutAt !== undefined;
 
 /** Removes the nemeses that need the simulation (`power` and `partition`), unless the user has asked for them by name. */
 function withoutSimulatedFaults({ request, ...planned }: PlannedRun): PlannedRun {

@@ -49,7 +49,7 @@ export interface SourceOptions {
 /**
  * Whether to discard a run that ended early because `--for` expired. For example, a run that ended before its first fault
  * has tested nothing. A run is kept if a node was stuck in a busy loop or made an unsupported system call, because more
- * time would not have helped.
+ * time would not have helped. So is a run with a refusal that only a race gives.
  */
 const isSpoiledByCut = (result: SeedResult): boolean =>
   result.kind === 'valid'
@@ -57,6 +57,7 @@ const isSpoiledByCut = (result: SeedResult): boolean =>
     : result.kind === 'inconclusive' &&
       !isConclusive(result) &&
       !isStopped(result) &&
+      result.commandTally?.hasRaceRefusal !== true &&
       result.cause?.kind !== 'refused-calls';
 
 export class SeedSource {

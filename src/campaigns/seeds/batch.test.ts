@@ -285,3 +285,34 @@ describe('checkRerun', () => {
     expect(checkRerun(report, result(1), other)).toBe(report);
   });
 });
+
+describe('a batch of races', () => {
+  const tally = (compared: object, discarded: object, more = {}) =>
+    ({
+      counts: { commands: 1, accepted: {}, comparisons: {}, raceKinds: { compared, discarded, exempt: {} } },
+      ...more,
+    }) as never;
+  const judge = (more: (seed: number) => Partial<SeedResult>) => batchReport(addUp(seeds(10, more)), 10, []).outcome;
+
+  it('is inconclusive if a kind of command was discarded once in each seed, unless some seed has judged it', () => {
+    expect(judge(() => ({ commandTally: tally({ get: 9 }, { join: 1 }) }))).toMatchObject({
+      exitCode: 2,
+      reasons: [expect.stringMatching(/^Every race in which the store accepted join \(10 races\) was discarded/)],
+    });
+    expect(judge((seed) => ({ commandTally: tally(seed === 7 ? { join: 1 } : {}, { join: 1 }) })).exitCode).toBe(0);
+  });
+
+  it('is inconclusive if a single seed had a refusal that only a race gives', () => {
+    const refused = {
+      kind: 'inconclusive',
+      reasons: ['A 404.'],
+      commandTally: tally({}, {}, { hasRaceRefusal: true }),
+    } as const;
+    expect(judge((seed) => (seed === 7 ? refused : {}))).toEqual({
+      kind: 'inconclusive',
+      exitCode: 2,
+      headline: 'Seed 7: a race had a refusal or an error that no serial order gives.',
+      reasons: ['A 404.'],
+    });
+  });
+});

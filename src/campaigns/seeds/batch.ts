@@ -5,11 +5,13 @@
  * - Each nemesis has a confirmed fault in some seed.
  * - Each other coverage goal, such as a successful read, is met by some seed.
  * - At least 80% of the seeds are conclusive.
+ * - Each kind of command that the store has accepted in several races is judged in some seed.
  * - If the store declares a guarantee such as `converges`, at least half of the seeds that start its check finish it.
  *
  * A violation takes precedence over an unknown outcome.
  */
-import { formatCount, formatPercentFloor, pluralize, withPeriod } from '../../core/format.ts';
+import { findUnjudgedKinds } from '../../core/command-tally.ts';
+import { capitalize, formatCount, formatPercentFloor, pluralize, withPeriod } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
 import { type Observation, ofKind } from '../../core/observed/observations.ts';
 import { declarations, explainSkip } from '../../report/checks.ts';
@@ -47,10 +49,10 @@ export interface BatchReport {
  */
 export const representativeSeed = (
   { failing, outcome }: BatchReport,
-  { undecided, doubts, first, alike }: SeedTotals,
+  { undecided, raceRefusal, doubts, first, alike }: SeedTotals,
 ): number =>
   failing?.seed ??
-  (outcome.exitCode === 2 ? (undecided[0]?.seed ?? doubts[0]?.first) : undefined) ??
+  (outcome.exitCode === 2 ? (undecided[0]?.seed ?? raceRefusal?.seed ?? doubts[0]?.first) : undefined) ??
   listExamples({ alike })[0]?.seed ??
   first;
 
@@ -119,6 +121,11 @@ function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
     const headline = `${kinds.unknown} of ${pluralize(count, 'seed')} could not be decided.`;
     const reasons = undecided.map(({ seed, reason }) => `Seed ${seed}: ${reason}`);
     return { kind: 'unknown', exitCode: 2, headline, reasons };
+  }
+  if (totals.raceRefusal !== undefined) {
+    const { seed, reason } = totals.raceRefusal;
+    const headline = `Seed ${seed}: a race had a refusal or an error that no serial order gives.`;
+    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [reason] };
   }
   const refused = doubts.find(({ cause }) => cause?.kind === 'refused-calls');
   if (refused !== undefined) {
@@ -234,6 +241,8 @@ function describeLimits(totals: SeedTotals): readonly string[] {
 function findCoverageGaps(totals: SeedTotals, { requested: wanted, proven, conclusiveShare }: CoverageGate): string[] {
   const { count, coverage, doubts } = totals;
   const gaps: string[] = [];
+  const unjudged = totals.commandCounts && findUnjudgedKinds(totals.commandCounts);
+  if (unjudged !== undefined) gaps.push(`${capitalize(unjudged)}.`);
   if (count < wanted) gaps.push(`Only ${count} of ${wanted} seeds were run.`);
   if ((totals.dropped?.length ?? 0) > count) gaps.push('Most seeds did not finish in time. Raise --for.');
   for (const [nemesis, faults] of Object.entries(proven))

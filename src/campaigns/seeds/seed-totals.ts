@@ -2,7 +2,7 @@
  * Totals over a range of seeds. They are plain data of bounded size, and the totals of consecutive ranges can be
  * merged, so several machines can share a campaign.
  */
-import type { CommandCounts } from '../../core/command-tally.ts';
+import type { CommandCounts, RaceKinds } from '../../core/command-tally.ts';
 import { type Property, addProperties } from '../../core/observed/assertions.ts';
 import type { CheckAccount } from '../../report/checks.ts';
 import { combineFigures } from '../../report/figures.ts';
@@ -78,6 +78,8 @@ export interface SeedTotals {
    * none.
    */
   readonly commandCounts?: CommandCounts | undefined;
+  /** The first seed in which a race repeatedly had a refusal or an error that no serial order gives. */
+  readonly raceRefusal?: { readonly seed: number; readonly reason: string } | undefined;
   /** The assertions of a store or a node program, if it has any. */
   readonly properties?: readonly Property[] | undefined;
   /** The number of simulated steps, summed over all seeds. */
@@ -166,6 +168,7 @@ export function toTotals({ properties, ...result }: SeedResult): SeedTotals {
       adminCall: Number('admin' in proven),
     },
     ...(result.commandTally && { commandCounts: result.commandTally.counts }),
+    ...(result.commandTally?.hasRaceRefusal === true && { raceRefusal: { seed, reason: reason ?? '' } }),
     ...(properties && { properties }),
     events: trace?.events ?? 0,
     compared: Number(result.compared),
@@ -208,6 +211,7 @@ export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals 
     leaderChanges: sum('leaderChanges'),
     reached: earlier.reached && later.reached && addCounts(earlier.reached, later.reached),
     commandCounts: addCommandCounts(earlier.commandCounts, later.commandCounts),
+    raceRefusal: earlier.raceRefusal ?? later.raceRefusal,
     ...(properties.length > 0 && { properties }),
     events: sum('events'),
     compared: sum('compared'),
@@ -237,11 +241,22 @@ function addCounts<T extends Counts>(one: T, later: T): T {
 
 function addCommandCounts(one: CommandCounts | undefined, later: CommandCounts | undefined): CommandCounts | undefined {
   if (one === undefined || later === undefined) return one ?? later;
+  const raceKinds = addRaceKinds(one.raceKinds, later.raceKinds);
   return {
     commands: one.commands + later.commands,
     accepted: addCounts(one.accepted, later.accepted),
     comparisons: addCounts(one.comparisons, later.comparisons),
     ...(one.races && later.races && { races: addCounts(one.races, later.races) }),
+    ...(raceKinds && { raceKinds }),
+  };
+}
+
+function addRaceKinds(one: RaceKinds | undefined, later: RaceKinds | undefined): RaceKinds | undefined {
+  if (one === undefined || later === undefined) return one ?? later;
+  return {
+    compared: addCounts(one.compared, later.compared),
+    discarded: addCounts(one.discarded, later.discarded),
+    exempt: addCounts(one.exempt, later.exempt),
   };
 }
 

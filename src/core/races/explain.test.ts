@@ -32,6 +32,7 @@ function judge(
     replies: replies.map(toReply),
     spans: spans ?? replies.map((_, at) => [at, 10 + at] as const),
     data: toData(values),
+    unexcused: [...replies.keys()].filter((at) => replies[at] === rejection),
   };
   const serialRuns: SerialRun[] = [];
   for (let count = 0; count < 100; count++) {
@@ -45,6 +46,8 @@ function judge(
 const increment: Command = (values) => ++values['x']!;
 const read: Command = ({ x, y }) => [x, y];
 const refusal = new Error('deadlock');
+/** Unlike `refusal`, this is not an abort. */
+const rejection = new Error('not found');
 
 describe('serial orders', () => {
   test.each([
@@ -79,6 +82,20 @@ describe('serial orders', () => {
 
   test('a result that the likeliest order explains needs one serial run', () => {
     expect(judge('linearizable', [[increment], [increment]], [1, 2], { x: 2, y: 0 }).serialRuns).toHaveLength(1);
+  });
+});
+
+describe.each(['serializable', 'snapshot-isolation'] as const)('under %s, a refusal that is not an abort', (model) => {
+  const readX: Command = ({ x }) => (x === 0 ? rejection : x);
+  const readOld: Command = ({ x }) => (x === 0 ? x : rejection);
+
+  test.each([
+    ['is explained if it comes first', readX, 1, 'explained'],
+    ['is explained if it comes last', readOld, 1, 'explained'],
+    ['is reported if only the race gives it', read, 1, 'refused'],
+    ['does not hide wrong data', read, 2, 'unexplained'],
+  ])('%s', (_, command, x, kind) => {
+    expect(judge(model, [[increment], [command]], [1, rejection], { x, y: 0 }).kind).toBe(kind);
   });
 });
 

@@ -40,15 +40,20 @@ export const isRefusal = (reply: Reply): reply is Extract<Reply, { refused: stri
 export const isUnknown = (reply: Reply): reply is Extract<Reply, { unknown: string }> => 'unknown' in reply;
 
 /**
- * Lists all allowed orders, the most likely first. A refused command may be absent, like the victim of a deadlock. It may
- * also be present, because a store can refuse a command after a part of it has taken effect. The same holds for a command
- * with an unknown outcome.
+ * Lists all allowed orders, the most likely first. A refused command may be absent, like the victim of a deadlock, unless
+ * it is `required`. It may also be present, because a store can refuse a command after a part of it has taken effect. The
+ * same holds for a command with an unknown outcome.
  */
-export function listOrders(run: RaceRun, precedes: Precedence): readonly (readonly number[])[] {
+export function listOrders(
+  run: RaceRun,
+  precedes: Precedence,
+  required: readonly number[] = [],
+): readonly (readonly number[])[] {
   let selections: (readonly number[])[] = [[]];
   for (const command of sortByReply(run)) {
     const extended = selections.map((selection) => [...selection, command]);
-    selections = 'value' in run.replies[command]! ? extended : [...selections, ...extended];
+    const isPresent = 'value' in run.replies[command]! || required.includes(command);
+    selections = isPresent ? extended : [...selections, ...extended];
   }
   return selections.flatMap((selection) => permute(selection, precedes));
 }
@@ -68,6 +73,14 @@ export function listAllOrders(race: Race): readonly (readonly number[])[] {
   const run = { replies: commands.map(() => ({ unknown: '' })), spans: commands.map(() => [0, 1] as const) };
   return listOrders(run, findPrecedence(race, run, 'serializable'));
 }
+
+/** Lists each order of all the commands in which every session keeps its own order. */
+export const listInterleavings = (race: Race): readonly (readonly number[])[] =>
+  listAllOrders(race).filter(({ length }) => length === race.sessions.flat().length);
+
+/** Returns the first command that got an error with an unknown outcome, although no fault was active. */
+export const findError = ({ replies, unexcused = [] }: RaceRun): number | undefined =>
+  unexcused.find((command) => isUnknown(replies[command]!));
 
 /** An object in which two dumps differ. `facet` is missing if one of them lacks the object. */
 export type DataChange = { readonly object: string; readonly facet?: string };

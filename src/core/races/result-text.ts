@@ -2,8 +2,10 @@
 import type { RaceData, Reply } from '../race.ts';
 import { type DataChange, isRefusal, isUnknown } from './orders.ts';
 
-export const formatReply = (reply: Reply): string =>
-  isUnknown(reply) ? `unknown: ${reply.unknown}` : isRefusal(reply) ? `refused: ${reply.refused}` : reply.value;
+export function formatReply(reply: Reply): string {
+  if (isRefusal(reply)) return `${reply.isAborted === true ? 'aborted' : 'refused'}: ${reply.refused}`;
+  return isUnknown(reply) ? `unknown: ${reply.unknown}` : reply.value;
+}
 
 export const formatObject = (facets: RaceData[string]): string =>
   Object.entries(facets)

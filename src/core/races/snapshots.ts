@@ -20,9 +20,10 @@ export type FindRun = (serial: Serial) => SerialRun | undefined;
 /**
  * Whether a race's result is allowed. `needs` means that the caller must make another serial run and ask again.
  * `undecidable` means that the store refused to load a snapshot, or rejected a command when it ran on that snapshot.
+ * `refused` means that the result is allowed except for a refusal or an error, which only the race gives.
  */
 export type Explanation =
-  | { readonly kind: 'explained' | 'unexplained' | 'undecidable' }
+  | { readonly kind: 'explained' | 'refused' | 'unexplained' | 'undecidable' }
   | { readonly kind: 'needs'; readonly serial: Serial };
 
 interface Commit {
@@ -46,7 +47,13 @@ function merge(latest: RaceData, changes: readonly DataChange[], written: RaceDa
   return Object.fromEntries([...merged].toSorted(([one], [other]) => (one < other ? -1 : 1)));
 }
 
-export function explainBySnapshots(run: RaceRun, precedes: Precedence, findRun: FindRun): Explanation {
+/** Each of the `required` commands was refused in the race, and must also be refused on one of the snapshots. */
+export function explainBySnapshots(
+  run: RaceRun,
+  precedes: Precedence,
+  findRun: FindRun,
+  required: readonly number[],
+): Explanation {
   const initial = findRun({ order: [] })?.data;
   if (initial === undefined || initial === null) return { kind: 'needs', serial: { order: [] } };
   let isUndecidable = false;
@@ -67,10 +74,22 @@ export function explainBySnapshots(run: RaceRun, precedes: Precedence, findRun: 
     return extend([...commits, { command, changes, data }], left.toSpliced(left.indexOf(command), 1));
   };
 
+  const explainRefusals = (commits: readonly Commit[]): Explanation | undefined => {
+    for (const command of required) {
+      const serials = [{ order: [command] }, ...commits.map(({ data }) => ({ order: [command], start: data }))];
+      const runs = serials.map(findRun);
+      if (runs.some((alone) => alone?.replies.some(isRefusal))) continue;
+      if (runs.includes(undefined)) return { kind: 'needs', serial: serials[runs.indexOf(undefined)]! };
+      isUndecidable ||= runs.some((alone) => alone?.data === null);
+      return undefined;
+    }
+    return { kind: 'explained' };
+  };
+
   const extend = (commits: readonly Commit[], left: readonly number[]): Explanation | undefined => {
     if (left.length === 0)
-      return listChanges(commits.at(-1)?.data ?? initial, run.data ?? {}).length === 0
-        ? { kind: 'explained' }
+      return run.data === undefined || listChanges(commits.at(-1)?.data ?? initial, run.data).length === 0
+        ? explainRefusals(commits)
         : undefined;
     for (const command of listNext(left, precedes)) {
       const fewest = commits.findLastIndex((one) => precedes(one.command, command)) + 1;

@@ -21,7 +21,7 @@ import { isReadOnly } from '../../protocol/key-value.ts';
 import type { Outcome } from '../../protocol/outcomes.ts';
 import { splitCall, splitOutcome } from '../../protocol/scans.ts';
 import { clientId } from '../../protocol/wire.ts';
-import { finalReadsBound } from '../plan/convergence-wait.ts';
+import { finalReadsBound, statedConvergence } from '../plan/convergence-wait.ts';
 import { type Test, isFaulty, simulationSeed, systemOptionsOf, workloadPlanOf } from '../plan/plan.ts';
 import type { JournalEntry } from '../history/journal.ts';
 import { Repeats } from './repeats.ts';
@@ -98,6 +98,7 @@ export function createOperations(
   const workloadPlan = {
     ...workloadPlanOf(plan),
     convergesWithin: finalReadsBound(test),
+    statedConvergence: statedConvergence(test),
     hasFailed: hooks.hasFailed,
     hasFaults: isFaulty(test),
   };

@@ -33,7 +33,8 @@ export function operationErrors(
   return [...groups.values()].toSorted((one, other) => other.count - one.count).slice(0, maxErrors);
 }
 
-const maxErrorLength = 200;
+/** This leaves room for the advice that harness adds to some errors, such as a rejected login. */
+const maxErrorLength = 600;
 
 /** Returns null if none of the calls has a recorded error. */
 export function findCommonError(calls: readonly Operation[], events: readonly HistoryEvent[]): CommonError | null {

@@ -8,14 +8,17 @@ import { loadOf } from './load.ts';
 /** A protocol gets this long to converge even if it claims less, because a real machine may be slow. */
 const minClaimedBound = seconds(30);
 
+/** The time for convergence that `--recovery-time` or the store's definition states, if any. */
+export const statedConvergence = ({ plan, system }: Test): Duration | undefined =>
+  plan.convergenceTime ?? (system.kind === 'store' ? system.convergesWithin : undefined);
+
 /**
  * The time within which replicas with this many keys must converge. `--recovery-time` overrides the bound in a store's
  * definition or in a protocol's claims. Eventual consistency itself sets no bound, but a run must end, so a system that
  * states none gets three minutes.
  */
 export function convergenceBound(test: Test, keys: number): Duration {
-  const { plan, system } = test;
-  const stated = plan.convergenceTime ?? (system.kind === 'store' ? system.convergesWithin : undefined);
+  const stated = statedConvergence(test);
   const claimed = claimsOf(test).flatMap((claim) => claim.convergesWithin?.(keys) ?? []);
   return stated ?? nanoseconds(claimed.length > 0 ? Math.max(minClaimedBound, ...claimed) : defaultConvergenceTime);
 }

@@ -3,7 +3,7 @@
  * while faults come and go. In `commands` and `races`, one client works in rounds: it sends commands, dumps every node's
  * data, requests a fault, and dumps the data again. `Load` lists everything in which these two kinds of run differ.
  */
-import { type RaceCommand, isRaceCommand, maxOvertimeSeconds, maxRaceSeconds } from '../../core/race.ts';
+import { type RaceCommand, isRaceCommand, maxCallSeconds } from '../../core/race.ts';
 import { type DumpRequest, maxDumpTime, readDump } from '../../core/store-commands.ts';
 import { type Duration, nanoseconds, seconds } from '../../core/time.ts';
 import type { Call } from '../../protocol/client.ts';
@@ -126,7 +126,7 @@ const rounds: Load = {
  * gets the time for that in addition to the timeout of a single command.
  */
 function extendTimeouts({ attemptTimeout, operationTimeout }: RunPlan, command: RaceCommand) {
-  const extra = seconds(maxRaceSeconds(command) + maxOvertimeSeconds);
+  const extra = seconds(maxCallSeconds(command));
   return {
     attemptTimeout: nanoseconds(attemptTimeout + extra),
     operationTimeout: nanoseconds(operationTimeout + extra),

@@ -57,3 +57,13 @@ test('option sets that need more nodes are omitted, and other errors propagate',
 function claimsOf(): readonly Claim[] {
   throw new Error('a bug');
 }
+
+it.each([
+  [{ fallback: 'on', choices: ['on', 'off'] }, false, 'off'],
+  [{ fallback: 'off', choices: ['auto', 'on', 'off'] }, 'true', 'on'],
+  [{ fallback: 'on', choices: ['on', 'true'] }, 'true', 'true'],
+  [{ fallback: false }, 'on', true],
+])('the option %j takes %j as %j', (definition, given, value) => {
+  const definitions = [{ name: 'repair', summary: '', ...definition }];
+  expect(parseSettings({ repair: given }, [{ owner: 'system', definitions }]).system).toEqual({ repair: value });
+});

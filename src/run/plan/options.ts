@@ -114,17 +114,28 @@ function findOption(key: string, owners: readonly OptionOwner[]) {
   throw unknownName('option', key, [...new Set(names)]);
 }
 
+/** An option that can be switched takes either pair of words, whichever its definition uses. */
+const switchWords: ReadonlyMap<string, boolean> = new Map([
+  ['true', true],
+  ['on', true],
+  ['false', false],
+  ['off', false],
+]);
+
 function parseValue(definition: OptionDefinition, key: string, text: string): Value {
   const reject = (wanted: string): never => {
     throw new UsageError(`--set ${key} must be ${wanted}; got "${text}". Meaning: ${definition.summary}`);
   };
   const { fallback, choices, range } = definition;
-  if (typeof fallback === 'boolean') return text === 'true' || (text === 'false' ? false : reject('true or false'));
+  const isOn = switchWords.get(text);
+  if (typeof fallback === 'boolean') return isOn ?? reject('true or false');
   if (typeof fallback === 'string') {
     // Do not quote the text, which may be a private key.
     if (definition.file === true && text.includes('-----BEGIN'))
       throw new UsageError(`--set ${key} must be the path of a file, not its contents.`);
-    return choices === undefined || choices.includes(text) ? text : reject(`one of ${choices.join(', ')}`);
+    if (choices === undefined || choices.includes(text)) return text;
+    const synonym = isOn === undefined ? undefined : choices.find((choice) => switchWords.get(choice) === isOn);
+    return synonym ?? reject(`one of ${choices.join(', ')}`);
   }
   const number = text.trim() === '' ? Number.NaN : Number(text);
   const [min, max] = range ?? [-Infinity, Infinity];

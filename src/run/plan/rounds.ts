@@ -1,10 +1,11 @@
 /** The defaults and the restrictions of the workloads `commands` and `races`, which work in rounds. */
 import { traitsOf } from '../../core/environment-traits.ts';
 import { UnsupportedError, UsageError } from '../../core/errors.ts';
+import type { CommandSupport } from '../../core/store-commands.ts';
 import { adminFunctions } from '../../protocol/store-accessors.ts';
 import type { System } from '../../protocol/system.ts';
 import type { EnvironmentFaults } from './fault-support.ts';
-import { type Defaults, type Test, hasFixedFaults, scriptIn } from './plan.ts';
+import { type Defaults, type RunPlan, type Test, hasFixedFaults, scriptIn } from './plan.ts';
 
 /** A command that a healthy store has not answered after this many seconds fails the run. */
 const commandTimeout = 15;
@@ -29,6 +30,14 @@ export function roundDefaults(
   };
 }
 
+/** The claims that a comparison with serial orders decides for any store. */
+const serialClaims: ReadonlySet<string> = new Set([
+  'atomicity',
+  'data-integrity',
+  'serializable',
+  'session-serializable',
+]);
+
 export function validateRaces(test: Test): void {
   validateRounds(test);
   const { system, plan } = test;
@@ -37,8 +46,29 @@ export function validateRaces(test: Test): void {
     throw new UnsupportedError(
       `The workload races must empty the store before each run. Add ${support?.isService === true ? 'reset' : 'commands.reset'}(client) to the definition of ${system.name}.`,
     );
-  if (/snapshot|read/.test(plan.claim ?? '') && !support.races.knowsIsolationLevels)
-    throw new UnsupportedError(`The workload races can check ${plan.claim} only for SQL. Remove --claim.`);
+  // A script repeats a recorded race, and is judged as it was then.
+  const problem = scriptIn(plan) === undefined ? explainUncheckable(plan, support.races) : undefined;
+  if (problem !== undefined) throw new UnsupportedError(`The workload races cannot check ${plan.claim}${problem}`);
+}
+
+/** Returns the rest of a message if the races would pass without testing what `--claim` names. */
+function explainUncheckable(
+  { claim, nodes }: RunPlan,
+  { knowsIsolationLevels: isSql, usesOneNode }: NonNullable<CommandSupport['races']>,
+): string | undefined {
+  if (claim === undefined) return undefined;
+  if (claim === 'linearizable' && isSql)
+    return ' for SQL transactions. To check that they respect real time, use --claim strict-serializable.';
+  if (claim === 'linearizable' || claim === 'strict-serializable')
+    return usesOneNode && nodes.length > 1
+      ? ' on several nodes, because this client sends all sessions to one node. Use a single node, or remove --claim.'
+      : undefined;
+  if (claim === 'snapshot-isolation') return isSql ? undefined : ' except for SQL. Remove --claim.';
+  if (serialClaims.has(claim)) return undefined;
+  const alternative = isSql
+    ? ' To check only constraints and indexes at a weaker level, select it with --set level.'
+    : '';
+  return `, because it compares each race with serial orders. Remove --claim.${alternative}`;
 }
 
 export function validateRounds({ plan, system, workload }: Test): void {

@@ -18,7 +18,7 @@ import type { RequestBody, ResponseBody } from '../../protocol/wire.ts';
 import type { CommandFields, CommandHooks } from './command-fields.ts';
 import { createFileReader, withFileCommands } from './command-file.ts';
 import { type CanonicalDump, InvalidDump, TooManyObjects, canonicalize } from './dumps.ts';
-import { guardGenerator, guardRaceGenerator } from './generator-calls.ts';
+import { guardGenerator, guardRaceGenerator, watchOpenFiles } from './generator-calls.ts';
 import { type RaceConnection, type RaceRequest, callRace, findRaceHooks } from './race-calls.ts';
 import { describeRaceCommands } from './races/default-races.ts';
 import type { RaceHooks } from './races/race-hooks.ts';
@@ -26,6 +26,7 @@ import type { RaceHooks } from './races/race-hooks.ts';
 /** The fields of a definition that the workload uses. */
 export interface CommandDefinition<C, Address> extends CommandFields<C, Address> {
   readonly invariants?: object;
+  readonly idempotent?: { readonly [name: string]: number | undefined };
   readonly operations?: {
     readonly [name: string]: {
       input?(random: Random): unknown;
@@ -72,6 +73,9 @@ export function findCommands<C, Address>(store: CommandDefinition<C, Address>): 
   if (store.dump === undefined) return undefined;
   if (operations === undefined || !usesOperations(store))
     return commands && withFileCommands(commands as CommandHooks<C, Address>);
+  const format = ({ type, input }: ServiceCommand): string => `${type}(${input === null ? '' : JSON.stringify(input)})`;
+  const idempotent = new Map(Object.entries(store.idempotent ?? {}));
+  const isIdempotent = ({ type }: ServiceCommand): boolean => idempotent.get(type) !== undefined;
   const hooks: CommandHooks<C, Address, ServiceCommand> = {
     generator: (random) => () => {
       const type = random.pick(Object.keys(operations));
@@ -82,7 +86,13 @@ export function findCommands<C, Address>(store: CommandDefinition<C, Address>): 
       };
     },
     run: async (client, { type, input, id }) => await operations[type]?.call(client, input as never, id),
-    format: ({ type, input }) => `${type}(${input === null ? '' : JSON.stringify(input)})`,
+    format,
+    races: {
+      isIdempotent,
+      // The start of the id is enough to tell a repetition from another request with the same input.
+      format: (command: ServiceCommand) =>
+        isIdempotent(command) ? `${format(command)} with id ${command.id.slice(0, 8)}` : format(command),
+    },
     ...(store.reset && { reset: async (client, address) => await store.reset?.(client, address) }),
   };
   return hooks;
@@ -107,10 +117,11 @@ export function describeSupport<C, Address>(store: CommandDefinition<C, Address>
         races: {
           syntax: guardRaceGenerator(races),
           knowsIsolationLevels: races.restore !== undefined,
-          unguardedGenerator: (random, description) => races.generator(random, description),
+          usesOneNode: races.usesOneNode === true,
+          unguardedGenerator: watchOpenFiles(races),
         },
       }),
-      unguardedGenerator: (random, description) => syntax.generator(random, description),
+      unguardedGenerator: watchOpenFiles(syntax),
       isService: usesOperations(store),
       hasPosition: store.position !== undefined,
       hasAtomicCommands: syntax.isAtomic !== undefined,

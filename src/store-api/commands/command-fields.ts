@@ -15,7 +15,8 @@ export interface CommandHooks<C, Address, Command = Json, Description = Json> ex
   /**
    * Runs a command. Returning means that the store accepted it. Throw `Refused` if the store rejected it, and `Redirect`
    * if another node must run it. Any other error leaves the outcome unknown. The history records the returned value
-   * if it is JSON. Only the workload `races` compares it.
+   * if it is JSON. Only the workload `races` compares it. For that workload, throw `Aborted` if the store gave the
+   * command up because of a concurrent one.
    */
   run(client: C, command: Command, address: Address): Promise<unknown>;
   /** Whether the store guarantees that this command changes nothing if it is rejected. Default: false. */
@@ -56,6 +57,11 @@ export type FileEntry<Command = Json> = { readonly line: number } & (
        * command for each name is sent again after a fault, because the connection may be a new one.
        */
       readonly session?: string;
+      /**
+       * Set if the command is not part of the text, but restores this setting for the next file of a folder. It is not sent
+       * after a single file.
+       */
+      readonly resets?: string;
       /** The names in `session` whose objects this command removes, so that they are not created again. */
       readonly ends?: readonly string[];
       /**

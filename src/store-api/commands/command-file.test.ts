@@ -67,6 +67,8 @@ test.each([
     'afterMigrate R__b R__a late/V1.10__c V1_2__b V1__a U1__a afterEachMigrate beforeClean',
     'V1__a afterEachMigrate V1_2__b afterEachMigrate late/V1.10__c afterEachMigrate R__a afterEachMigrate R__b afterEachMigrate afterMigrate',
   ],
+  ['Flyway without descriptions', 'R V10 V2.1 V2__b V1 B1 U10', 'B1 V2__b V2.1 V10 R'],
+  ['any tool', 'v2 v1 seed', 'seed v1 v2'],
   ['Flyway with a baseline', 'V1__a V2__b B2__all V3__scale.down', 'B2__all V3__scale.down'],
   [
     'Diesel',
@@ -92,10 +94,16 @@ test.each([
   expect(sent.map((line) => line.split('.sql')[0]).join(' ')).toBe(expected);
 });
 
-test('the search path does not outlast a file of Flyway', () => {
-  expect(list(save({ 'V1__a.sql': 'SET search_path = a', 'V2__b.sql': 'x' }))).toEqual([
-    'V1__a.sql:1 SET search_path = a',
-    'V1__a.sql:2 RESET search_path',
-    'V2__b.sql:1 x',
-  ]);
+test('a setting is reset after each file of a folder, but not after a single file', () => {
+  const folder = save({ '1.sql': 'set', '2.sql': 'x' });
+  const reader = createFileReader({
+    parse: (content) => [
+      ...parse(content),
+      ...(content.startsWith('set') ? [{ line: 1, command: 'reset', resets: 'path' }] : []),
+    ],
+  });
+  const { commands, resets } = reader(folder);
+  expect(commands.map(({ value }) => value.command)).toEqual(['set', 'reset', 'x']);
+  expect(resets).toEqual([{ setting: 'path', file: '1.sql', fileLine: '1.sql:1 #2' }]);
+  expect(reader(join(folder, '1.sql')).commands).toHaveLength(1);
 });

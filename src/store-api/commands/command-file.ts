@@ -7,10 +7,10 @@ import { UsageError, isUsageError, messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import type { Json } from '../../core/json.ts';
 import { redactDistinct, redactValue } from '../../core/secrets.ts';
-import { type CommandFile, isFileCommand } from '../../core/store-commands.ts';
+import { type CommandFile, type Reset, isFileCommand } from '../../core/store-commands.ts';
 import type { CommandHooks } from './command-fields.ts';
 import { compareNames } from './migrations/file-order.ts';
-import { type MigrationTool, isUndoFile, migrationTools } from './migrations/tools.ts';
+import { isUndoFile, migrationTools } from './migrations/tools.ts';
 
 type Parser = Pick<CommandHooks<unknown, unknown>, 'parse' | 'fileSuffix'>;
 
@@ -32,7 +32,7 @@ export function createFileReader(parser: Parser): (path: string) => CommandFile 
 function readCommands(parser: Parser, path: string): CommandFile {
   if (parser.parse === undefined)
     throw new UsageError('This store cannot read commands from a file. Add commands.parse to its definition.');
-  const { files, tool, ...listing } = listFiles(path, parser.fileSuffix ?? '');
+  const { files, isFolder, ...listing } = listFiles(path, parser.fileSuffix ?? '');
   if (files.reduce((sum, file) => sum + statSync(file.path).size, 0) > maxBytes)
     throw new UsageError(`${path} has more than 16 MiB of commands. Leave out some of the data.`);
   const commands: CommandFile['commands'][number][] = [];
@@ -40,18 +40,21 @@ function readCommands(parser: Parser, path: string): CommandFile {
   // Counts the commands per `file:line`, so that each gets a unique label. A line may have several commands, and a
   // migration tool may run a file several times.
   const counts = new Map<string, number>();
+  const resets: Reset[] = [];
   let firstEscape: string | undefined;
   for (const file of files) {
-    for (const { line, ...entry } of parser.parse(readMigration(file.path, tool))) {
+    for (const { line, ...entry } of parser.parse(readText(file.path))) {
       if ('problem' in entry) throw new UsageError(`${file.path}, line ${line}: ${entry.problem}.`);
       if ('skipped' in entry) {
         skipped.push(`${entry.skipped} (${file.name}:${line})`);
         continue;
       }
+      if (entry.resets !== undefined && !isFolder) continue;
       const position = `${file.name}:${line}`;
       const count = counts.set(position, (counts.get(position) ?? 0) + 1).get(position);
       const fileLine = count === 1 ? position : `${position} #${count}`;
-      const { command, escape, ...effects } = entry;
+      const { command, escape, resets: setting, ...effects } = entry;
+      if (setting !== undefined) resets.push({ setting, file: file.name, fileLine });
       if (escape !== undefined) firstEscape ??= `${file.path}, line ${line}: ${escape}`;
       // Secrets are redacted before sending, because the history records exactly what is sent. The store therefore never
       // sees them either.
@@ -59,7 +62,7 @@ function readCommands(parser: Parser, path: string): CommandFile {
     }
   }
   if (commands.length === 0) throw new UsageError(`${path} has no command that could be sent.`);
-  return { commands, skipped, escape: firstEscape };
+  return { commands, skipped, resets, escape: firstEscape };
 }
 
 interface Listing {
@@ -67,7 +70,7 @@ interface Listing {
   readonly files: readonly { readonly path: string; readonly name: string }[];
   /** Descriptions of the files that are not sent, such as `2 down migrations (1.down.sql and others)`. */
   readonly skipped: readonly string[];
-  readonly tool?: MigrationTool | undefined;
+  readonly isFolder: boolean;
 }
 
 const countFiles = ([first, ...others]: readonly string[], noun: string, clause: string): readonly string[] =>
@@ -80,7 +83,7 @@ function listFiles(path: string, suffix: string): Listing {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined)
     throw new UsageError(`${path} does not exist. Give a file or a folder with --set file=PATH.`);
-  if (stats.isFile()) return { files: [{ path, name: basename(path) }], skipped: [] };
+  if (stats.isFile()) return { files: [{ path, name: basename(path) }], skipped: [], isFolder: false };
   if (!stats.isDirectory())
     throw new UsageError(`${path} is neither a file nor a folder. Save the commands in a file.`);
   const all = readdirSync(path, { recursive: true, encoding: 'utf8' })
@@ -107,17 +110,7 @@ function listFiles(path: string, suffix: string): Listing {
       ` that ${tool?.name} does not run on a new database`,
     ),
   ];
-  return { files: order.map((name) => ({ path: join(path, name), name })), skipped, tool };
-}
-
-/**
- * Reads a migration file, and appends the statements that its tool sends after it, such as Flyway's `RESET search_path`.
- */
-function readMigration(path: string, tool: MigrationTool | undefined): string {
-  const text = readText(path);
-  const restoring =
-    tool?.restores?.flatMap(([change, statement]) => (change.test(text) ? `;${statement};\n` : [])) ?? [];
-  return text + restoring.join('');
+  return { files: order.map((name) => ({ path: join(path, name), name })), skipped, isFolder: true };
 }
 
 /** Reads a text file, and converts its line endings to `\n`. */

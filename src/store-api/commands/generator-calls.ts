@@ -8,6 +8,7 @@ import type { RaceSyntax } from '../../core/race.ts';
 import type { Json } from '../../core/json.ts';
 import { type Random, seeded } from '../../core/random.ts';
 import type { CommandSyntax } from '../../core/store-commands.ts';
+import { requireSpareFiles } from '../open-files.ts';
 
 /** The timeout of one call. Generating a command takes microseconds, and Ctrl-C has no effect until the call has ended. */
 const maxCallMs = 4_000;
@@ -18,7 +19,31 @@ const maxCallMs = 4_000;
 const script = new Script('call()');
 let context: { call?: () => unknown } | undefined;
 
+/**
+ * The timeout runs on a thread with a new event loop, and Node aborts if that cannot open its six or so files. The rest is a
+ * margin for other threads.
+ */
+const spareFiles = 12;
+
+/** A generator without a timeout checks the open files only once in this many draws, to stay cheap. */
+const drawsPerCheck = 16;
+
+/** Returns the same generator without a time limit. It still ends a run whose client has used up the open files. */
+export const watchOpenFiles =
+  <Inputs extends unknown[], Result>(syntax: {
+    generator(random: Random, description: Json): (...inputs: Inputs) => Result;
+  }) =>
+  (random: Random, description: Json): ((...inputs: Inputs) => Result) => {
+    const draw = syntax.generator(random, description);
+    let draws = 0;
+    return (...inputs) => {
+      if (++draws % drawsPerCheck === 0) requireSpareFiles(spareFiles);
+      return draw(...inputs);
+    };
+  };
+
 function callWithLimit<T>(call: () => T): T {
+  requireSpareFiles(spareFiles);
   (context ??= createContext()).call = call;
   try {
     return script.runInContext(context, { timeout: maxCallMs, displayErrors: false }) as T;

@@ -3,6 +3,7 @@ import { messageOf } from '../../core/errors.ts';
 import type { Json } from '../../core/json.ts';
 import type { RaceCommand, RaceData, RaceOutput, Reply } from '../../core/race.ts';
 import { redact, redactValue } from '../../core/secrets.ts';
+import { isAborted } from '../failures.ts';
 import type { CommandFields, CommandHooks } from './command-fields.ts';
 import { InvalidDump, canonicalize, toCanonicalReply, withoutExpiring, withoutLifetimes } from './dumps.ts';
 import { drawRacesFrom } from './races/default-races.ts';
@@ -22,7 +23,7 @@ export function findRaceHooks<C, Address>(
   >;
   if (reset === undefined) return undefined;
   return {
-    generator: drawRacesFrom(hooks),
+    generator: drawRacesFrom(hooks, (command) => races?.isIdempotent?.(command) === true),
     dump,
     ...(kindOf && { kindOf }),
     ...(format && { format }),
@@ -97,7 +98,7 @@ export async function callRace<C, Address>(
     } catch (error) {
       if (isRedirect(error)) return null;
       if (!isRejection(error) || isInternalError(error)) throw error;
-      return { refused: quote(error) };
+      return { refused: quote(error), ...(isAborted(error) && { isAborted: true }) };
     }
   }
   const expiringWithin = command.stage === 'orders' || command.stage === 'fault' ? maxFaultSeconds : 0;
@@ -106,7 +107,7 @@ export async function callRace<C, Address>(
   const checked = { ...hooks, reset: async (client: C, own: Address) => checkResult(await hooks.reset(client, own)) };
   const isDefinite = (error: unknown): boolean => (isRejection(error) || isRedirect(error)) && !isInternalError(error);
   await using runner = new RaceRunner(
-    { hooks: checked, nodes, open, close, toReply, toData, isDefinite, quote },
+    { hooks: checked, nodes, open, close, toReply, toData, isDefinite, isInternalError, quote },
     command,
   );
   try {

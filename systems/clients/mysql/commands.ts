@@ -121,7 +121,7 @@ async function querySession(own: CommandClient, sql: string): Promise<readonly J
       const lost = await connection.query<unknown[]>(
         "show status where variable_name = 'wsrep_cluster_status' and value = 'non-Primary'",
       );
-      throw lost.length > 0 ? error : new Refused(error.sqlMessage ?? '');
+      throw lost.length > 0 ? error : new Refused(error.sqlMessage ?? '', { cause: error });
     });
   return Array.isArray(result) ? result : [[result.affectedRows]];
 }

@@ -1,4 +1,5 @@
 /** What the workload `commands` must know about one dialect of SQL. */
+import type { RaceModel } from '../../../src/core/race.ts';
 import type { CommandFailure } from '../../../src/core/command-steps.ts';
 import type { Json } from '../../../src/core/json.ts';
 import type { Dump } from '../../../src/core/store-commands.ts';
@@ -64,6 +65,11 @@ export interface RaceDialect {
   readonly model: 'serializable' | 'snapshot-isolation';
   /** Returns the first statements of each connection. `level` is an isolation level, such as `repeatable read`. */
   session?(level: string): readonly string[];
+  /**
+   * Whether a concurrent transaction may cause this refusal in a correct engine, which must satisfy `model`. Any other
+   * refusal must also occur in a serial order.
+   */
+  isAbort(error: Error, model: RaceModel): boolean;
   /** The settings that make the engine end a deadlock sooner. Their errors are ignored. */
   readonly shortLockWaits?: readonly string[];
   /**

@@ -52,6 +52,29 @@ export function describeSession(
   return { ...(session !== undefined && { session }), ...(ends.length > 0 && { ends }) };
 }
 
+/**
+ * The settings that decide which objects a statement finds and may use, each with a pattern for the statements that change
+ * it. Any migration may be the first of a deployment, so it must not inherit them from the previous file.
+ */
+const fileSettings = [
+  {
+    setting: 'search_path',
+    change:
+      /^(?:do\b.*\b)?set\s+(?:session\s+)?(?:search_path|schema)\b|^(?:select|do)\b.*\bset_config\s*\(\s*'search_path'/is,
+    reset: 'RESET search_path',
+  },
+  { setting: 'role', change: /^set\s+(?:session\s+)?role\b/i, reset: 'SET ROLE NONE' },
+];
+
+/** Lists the statements that restore those settings after a file, each with the line of the last change. */
+export const listResets = (
+  statements: readonly Statement[],
+): readonly { readonly line: number; readonly setting: string; readonly reset: string }[] =>
+  fileSettings.flatMap(({ setting, change, reset }) => {
+    const last = statements.findLast(({ code }) => change.test(code));
+    return last === undefined ? [] : { line: last.line, setting, reset };
+  });
+
 const name = String.raw`(?:"[^"]+"|\x60[^\x60]+\x60|\[[^\]]+\]|[\w$.])+`;
 const kinds = 'table|view|index|trigger|function|procedure|sequence|type|domain|schema|extension|policy|role';
 const modifiers = String.raw`(?:or replace|unique|unlogged|materialized|virtual|constraint|fulltext|definer ?= ?\S+)`;

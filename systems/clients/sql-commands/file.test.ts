@@ -75,6 +75,7 @@ test('each entry has its line, and a statement that sets up the connection has a
       ],
     },
     { line: 7, skipped: 'the down migration' },
+    expect.objectContaining({ line: 3, session: 'setting search_path', resets: 'search_path' }),
   ]);
 });
 
@@ -164,4 +165,16 @@ test.each<[Name, string]>([
 
 test('a column named password keeps its value', () => {
   expect(split('postgres', "UPDATE users SET password = 'a'")).toEqual(["UPDATE users SET password = 'a'"]);
+});
+
+test.each([
+  ['SET search_path TO a, public; SELECT 1', ['RESET search_path']],
+  ["SELECT pg_catalog.set_config('search_path', '', false)", ['RESET search_path']],
+  ['BEGIN; SET ROLE a; SET SESSION search_path = a; COMMIT', ['RESET search_path', 'SET ROLE NONE']],
+  ['BEGIN; SET LOCAL search_path = a; COMMIT', []],
+  ["CREATE FUNCTION f() RETURNS int LANGUAGE sql SET search_path = a AS 'SELECT 1'", []],
+  ["UPDATE users\nSET role = 'admin'", []],
+])('the file “%s” is followed by %j', (text, resets) => {
+  const entries = parse('postgres', text).flatMap((entry) => ('resets' in entry ? entry.command.statements : []));
+  expect(entries).toEqual(resets);
 });

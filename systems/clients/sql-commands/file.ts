@@ -4,7 +4,7 @@ import { listSections } from '../../../src/store-api/commands/migrations/section
 import type { SqlCommand } from './command.ts';
 import type { SqlDialect } from './dialect.ts';
 import { guessBuiltStatements } from './dynamic-sql.ts';
-import { describeObjects, describeSession, normalize } from './effects.ts';
+import { describeObjects, describeSession, listResets, normalize } from './effects.ts';
 import { replacePasswords } from './passwords.ts';
 import { type Piece, type Statement, findRunnable, splitSql } from './split.ts';
 
@@ -117,7 +117,9 @@ const describeEffects = (statements: readonly Statement[], isAlone: boolean, dia
 
 export function* parseSql(text: string, dialect: SqlDialect): Generator<FileEntry<SqlCommand>, void> {
   let open: { readonly first: Statement; readonly bracket: Bracket; readonly inner: Statement[] } | undefined;
+  const statements: Statement[] = [];
   for (const piece of screenFile(text, dialect)) {
+    if ('type' in piece) statements.push(piece);
     if (!('type' in piece)) {
       yield piece;
       if ('problem' in piece) return;
@@ -141,4 +143,6 @@ export function* parseSql(text: string, dialect: SqlDialect): Generator<FileEntr
       line: open.first.line,
       problem: `“${shorten(open.first.code)}” is never ended. Add ${open.bracket.advice}`,
     };
+  for (const { line, setting, reset } of listResets(statements))
+    yield { line, command: { statements: [reset], isFromFile: true }, session: `setting ${setting}`, resets: setting };
 }

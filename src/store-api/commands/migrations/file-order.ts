@@ -49,13 +49,14 @@ export function arrangeFlyway({ names }: Folder): readonly string[] | undefined 
     name!,
     ...callbacks('afterEachMigrate'),
   ];
-  const baseline = select(/^B(\d[\d._]*?)__/i).slice(-1);
-  const versions = select(/^V(\d[\d._]*?)__/i).filter(([, version]) =>
+  // The description is optional. But names such as `v1.sql` alone do not show that the folder is Flyway's.
+  if (select(/^[BV](\d[\d._]*?)__/i).length === 0) return undefined;
+  const baseline = select(/^B(\d[\d._]*?)(?:__|\.[a-z]+$)/i).slice(-1);
+  const versions = select(/^V(\d[\d._]*?)(?:__|\.[a-z]+$)/i).filter(([, version]) =>
     baseline.every(([, covered]) => compareVersions(version, covered) > 0),
   );
-  if (baseline.length + versions.length === 0) return undefined;
   // Descriptions are compared character by character, so 10 comes before 2.
-  const repeatables = select(/^R__(.*)\./i).toSorted(([, one], [, other]) =>
+  const repeatables = select(/^R(?:__(.*))?\.[a-z]+$/i).toSorted(([, one], [, other]) =>
     one.replaceAll('_', ' ') < other.replaceAll('_', ' ') ? -1 : 1,
   );
   return [

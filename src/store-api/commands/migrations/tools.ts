@@ -17,11 +17,6 @@ export interface MigrationTool {
   readonly pairedUndoFile?: RegExp;
   /** Returns the files that the tool runs, in its order. Returns undefined if the folder does not belong to this tool. */
   readonly arrange?: (folder: Folder) => readonly string[] | undefined;
-  /**
-   * The statements that the tool sends after a file to reset the connection, each with a pattern for the files that need
-   * it. For example, Flyway resets `search_path` after a file that sets it.
-   */
-  readonly restores?: readonly (readonly [change: RegExp, statement: string])[];
   /** Matches the directive that starts an up migration, such as `-- +goose Up`. It also ends the previous statement. */
   readonly forward?: RegExp;
   /** Matches the directive that starts a down migration, which is skipped up to the next `forward` directive. */
@@ -52,15 +47,7 @@ export const migrationTools: readonly MigrationTool[] = [
     pairedUndoFile: /^((?:.*\/)?(?:\d+(?:[._-]\d+)*(?=[._-])|[^/_-]+)).*(?<=[_-])(?:down|undo|rollback)\.\w+$/i,
   },
   { name: 'Sqitch', arrange: arrangeSqitch },
-  {
-    name: 'Flyway',
-    undoFile: /(?:^|\/)U\d[\d._]*__[^/]*$/i,
-    arrange: arrangeFlyway,
-    restores: [
-      [/\b(?:set\s+(?:session\s+)?|set_config\s*\(\s*')search_path\b/i, 'RESET search_path'],
-      [/^\s*set\s+(?:session\s+)?role\b/im, 'SET ROLE NONE'],
-    ],
-  },
+  { name: 'Flyway', undoFile: /(?:^|\/)U\d[\d._]*__[^/]*$/i, arrange: arrangeFlyway },
   { name: 'Postgrator', undoFile: /(?:^|\/)\d+\.undo\.[^/]*$/i },
   { name: 'Diesel', arrange: arrangeDiesel },
   {

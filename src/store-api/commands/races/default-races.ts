@@ -3,6 +3,7 @@ import { formatCommand, kindOfCommand } from '../../../core/command-syntax.ts';
 import type { Json } from '../../../core/json.ts';
 import { isRaceCommand, type RaceSyntax } from '../../../core/race.ts';
 import { formatRace, simplifyRace } from '../../../core/races/race-syntax.ts';
+import type { Random } from '../../../core/random.ts';
 import { type CommandSyntax, mayBeSlow } from '../../../core/store-commands.ts';
 
 /**
@@ -28,9 +29,27 @@ const setupLengths = [0, 0, 2, 4, 8];
 const sameKindShare = 0.4;
 const maxDraws = 20;
 
+/** Of the races with an idempotent command, this fraction has that command in two sessions. */
+const repetitionShare = 0.4;
+
+/** Sometimes replaces a command with the repetition of an idempotent command from another session. */
+function addRepetition(
+  sessions: readonly (readonly Json[])[],
+  isIdempotent: (command: Json) => boolean,
+  random: Random,
+): readonly (readonly Json[])[] {
+  const candidates = sessions.flatMap((commands, session) =>
+    commands.filter((command) => isIdempotent(command)).map((command) => ({ command, session })),
+  );
+  if (candidates.length === 0 || !random.chance(repetitionShare)) return sessions;
+  const { command, session } = random.pick(candidates);
+  const other = random.pick([...sessions.keys()].filter((one) => one !== session));
+  return sessions.with(other, sessions[other]!.with(random.below(sessions[other]!.length), command));
+}
+
 /** Returns a generator that fills the setup and the sessions with the store's usual commands. */
 export const drawRacesFrom =
-  (syntax: CommandSyntax): RaceSyntax['generator'] =>
+  (syntax: CommandSyntax, isIdempotent: (command: Json) => boolean): RaceSyntax['generator'] =>
   (random, description) => {
     const draw = syntax.generator(random.fork('commands'), description);
     return (names) => {
@@ -42,7 +61,8 @@ export const drawRacesFrom =
           command = draw(names, null);
         return command;
       };
-      const sessions = random.pick(raceShapes).map((length) => Array.from({ length }, drawRacing));
+      const drawn = random.pick(raceShapes).map((length) => Array.from({ length }, drawRacing));
+      const sessions = addRepetition(drawn, isIdempotent, random);
       return { setup: Array.from({ length: random.pick(setupLengths) }, () => draw(names, null)), sessions };
     };
   };

@@ -13,8 +13,16 @@ export interface RaceHooks<C, Address, Command = Json, Description = Json> exten
   /** Runs once on each new connection. */
   prepare?(client: C, address: Address): Promise<void>;
   reset(client: C, address: Address): Promise<unknown>;
-  /** Returns the reply. Throw `Refused` if the store has rejected the command, or has rolled it back. */
+  /**
+   * Returns the reply. Throw `Refused` if the store has rejected the command, and `Aborted` if it has done so because of a
+   * concurrent command.
+   */
   run(client: C, command: Command, address: Address, turn: Turn): Promise<unknown>;
+  /**
+   * Whether the command carries an id, so that it takes effect only once however often it is sent. Such a command also
+   * races against its own repetition. Default: false.
+   */
+  isIdempotent?(command: Command): boolean;
   normalizeReply?(reply: never, command: Command): unknown;
   dump(client: C, address: Address): Promise<Dump | null>;
   /**

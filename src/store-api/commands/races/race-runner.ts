@@ -1,6 +1,6 @@
 /** Executes a race once, on dedicated connections: either with all sessions concurrent, or serially in a given order. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Json } from '../../../core/json.ts';
+import { type Json, sameJson } from '../../../core/json.ts';
 import { isRefusal, isSameReply, isUnknown, listChanges } from '../../../core/races/orders.ts';
 import {
   type RaceCommand,
@@ -32,6 +32,8 @@ export interface RaceHost<C, Address> {
   readonly toData: (dump: Dump) => RaceData;
   /** Whether an error is a rejection or a redirect. */
   readonly isDefinite: (error: unknown) => boolean;
+  /** Whether the store reports a bug or a corruption with this error. */
+  readonly isInternalError: (error: unknown) => boolean;
   /** Returns the text of an error for the history. */
   readonly quote: (error: unknown) => string;
 }
@@ -41,6 +43,9 @@ export interface RaceHost<C, Address> {
  * message says what has varied.
  */
 export class Variation extends Error {}
+
+/** A variation of the data, which may only mean that the data was read before background work had finished. */
+export class DataVariation extends Variation {}
 
 /** How long to wait after a run for the nodes' dumps to be stable and equal, and the minimum pause between two reads. */
 const settling = { maxMs: 5_000, minPauseMs: 5 };
@@ -54,6 +59,12 @@ const faultTimeoutMs = 1_000;
  * How long `requireLasting` leaves the store idle. A background job that changes the data usually runs within this time.
  */
 const lastingMs = 10_000;
+
+/** Once `watch` has seen late data, it ends if no further change comes within this time. */
+const quietMs = 1_000;
+
+/** The reply to a command that its session has skipped, because its connection is broken or may still be busy. */
+const notSent: Reply = { refused: 'not sent' };
 
 const noTurn: Turn = () => Promise.resolve();
 
@@ -75,6 +86,8 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
   #runs = 0;
   /** The index of the connection that sends the resets. */
   #home: number;
+  /** The nodes' data at the end of the latest run, and the time at which that run had its last reply. */
+  #settled: { readonly all: readonly RaceData[]; readonly repliedAt: number } = { all: [], repliedAt: 0 };
 
   constructor(host: RaceHost<C, Address>, command: RaceCommand) {
     this.#host = host;
@@ -86,16 +99,26 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
 
   /**
    * Resets the store, and runs all sessions concurrently. Returns one result, unless the race sends `copies` of a read:
-   * then it returns one result for each distinct reply to that read.
+   * then it returns one result for each distinct reply to that read. After an error with an unknown outcome, its session
+   * sends nothing more, and the result has no data.
    */
   async runAtOnce(): Promise<readonly RaceRun[]> {
     const { sessions, setup } = this.#command.race;
     const rotation = this.#runs++;
     const own = await Promise.all(sessions.map((_, session) => this.#connectionOf(session + rotation)));
     const setupReplies = await this.#reset(setup);
-    const { replies, spans } = await this.#play(rotation, (session, index, turn) =>
-      this.#sendCopies(own[session]!, index, turn),
-    );
+    const failed = new Set<number>();
+    const { replies, spans } = await this.#play(rotation, async (session, index, turn) => {
+      if (failed.has(session)) return [notSent];
+      return await this.#sendCopies(own[session]!, index, turn).catch((error: unknown) => {
+        if (this.#host.isInternalError(error)) throw error;
+        failed.add(session);
+        return [{ unknown: this.#host.quote(error) }];
+      });
+    });
+    const others = replies.slice(0, -1).map(([reply]) => reply!);
+    const runs = replies.at(-1)!.map((last) => this.#addUnexcused({ replies: [...others, last], spans }));
+    if (failed.size > 0) return runs;
     const { dump, data, isSettled } = await this.#settle();
     const accepted = [
       ...setup.filter((_, index) => !isRefusal(setupReplies[index]!)),
@@ -104,8 +127,29 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     const problem = isSettled
       ? await this.#host.hooks.check?.((await this.#connect(0)).client, dump, accepted)
       : unsettled;
-    const others = replies.slice(0, -1).map(([reply]) => reply!);
-    return replies.at(-1)!.map((last) => ({ replies: [...others, last], spans, data, ...(problem && { problem }) }));
+    return runs.map((run) => Object.assign(run, { data }, problem ? { problem } : {}));
+  }
+
+  /**
+   * Polls the idle store after a run, for at most `limitMs`. If the data changes, returns how long after the run's last
+   * reply the last change was seen.
+   */
+  async watch(limitMs: number): Promise<number | undefined> {
+    let { all: previous } = this.#settled;
+    const { repliedAt } = this.#settled;
+    const limit = performance.now() + limitMs;
+    let changedAt: number | undefined;
+    for (let end = limit, now = performance.now(); now < end; now = performance.now()) {
+      // The pauses grow, so that a long wait needs few dumps, and a short delay is still measured well.
+      await sleep(Math.min(end - now, Math.max(settling.minPauseMs, (now - repliedAt) / 10)));
+      const all = (await this.#readDumps()).map(this.#host.toData);
+      if (all.some((data, node) => listChanges(data, previous[node] ?? {}).length > 0)) {
+        changedAt = performance.now();
+        end = Math.min(limit, changedAt + quietMs);
+      }
+      previous = all;
+    }
+    return changedAt && Math.ceil(changedAt - repliedAt);
   }
 
   /**
@@ -141,7 +185,7 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     );
     const { replies, spans } = await this.#play(rotation, async (session, index, turn) => {
       const connection = own[session];
-      if (connection === undefined) return [{ refused: 'not sent' }];
+      if (connection === undefined) return [notSent];
       return await this.#limit(this.#sendCopies(connection, index, turn)).catch((error: unknown) => {
         own[session] = undefined;
         return [{ unknown: this.#host.quote(error) }];
@@ -193,6 +237,27 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.disconnect();
+  }
+
+  /** Notes which refusals and errors of a run a serial order must give too. */
+  #addUnexcused(run: RaceRun): RaceRun {
+    const { replies, spans } = run;
+    // A service may refuse a request while another one with the same id is in progress.
+    const overlapsRepetition = (one: number): boolean =>
+      this.#host.hooks.isIdempotent?.(this.#commands[one]!) === true &&
+      spans.some(
+        ([sent, answered], other) =>
+          other !== one &&
+          sameJson(this.#commands[one]!, this.#commands[other]!) &&
+          sent < spans[one]![1] &&
+          spans[one]![0] < answered,
+      );
+    const unexcused = replies.flatMap((reply, command) => {
+      const isExcused =
+        isRefusal(reply) && (reply === notSent || reply.isAborted === true || overlapsRepetition(command));
+      return 'value' in reply || isExcused ? [] : [command];
+    });
+    return unexcused.length === 0 ? run : { ...run, unexcused };
   }
 
   #connect(index: number): Promise<Session<C, Address>> {
@@ -313,13 +378,16 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
   async #settle(): Promise<{ readonly dump: Dump; readonly data: RaceData; readonly isSettled: boolean }> {
     const { toData } = this.#host;
     const { settlesForMs } = this.#command;
-    const end = performance.now() + settling.maxMs + settlesForMs;
+    const repliedAt = performance.now();
+    // Late data restarts the settling time, so allow for several of them.
+    const end = repliedAt + settling.maxMs + 3 * settlesForMs;
     for (let previous: RaceData[] = []; ; await sleep(Math.max(settlesForMs, settling.minPauseMs))) {
       const given = await this.#readDumps();
       const all = given.map(toData);
       const [data = {}, ...others] = [...all, ...previous];
       const isSettled =
         others.every((other) => listChanges(data, other).length === 0) && (settlesForMs === 0 || previous.length > 0);
+      this.#settled = { all, repliedAt };
       if (isSettled || performance.now() > end) return { dump: given[0] ?? {}, data, isSettled };
       previous = settlesForMs === 0 ? [] : all;
     }

@@ -4,8 +4,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seeded } from '../../../core/random.ts';
-import { explain, hasOrders, identifySerial } from '../../../core/races/explain.ts';
-import { type Mismatch, compareSerialRuns, listAllOrders } from '../../../core/races/orders.ts';
+import { explain, hasOrders, identifySerial, restsOnData } from '../../../core/races/explain.ts';
+import { type Mismatch, compareSerialRuns, findError, listAllOrders } from '../../../core/races/orders.ts';
 import { formatReply, formatValue, nameChange } from '../../../core/races/result-text.ts';
 import {
   type RaceCommand,
@@ -18,12 +18,14 @@ import {
   listOwners,
   maxOvertimeSeconds,
   maxRaceSeconds,
+  minDataTimeoutMs,
+  planWatches,
 } from '../../../core/race.ts';
-import { type RaceRunner, Variation } from './race-runner.ts';
+import { DataVariation, type RaceRunner, Variation } from './race-runner.ts';
 
 type Runner = Pick<
   RaceRunner<unknown, unknown>,
-  'runAtOnce' | 'runSerially' | 'requireLasting' | 'isScheduled' | 'disconnect'
+  'runAtOnce' | 'runSerially' | 'requireLasting' | 'watch' | 'isScheduled' | 'disconnect'
 >;
 
 /**
@@ -35,6 +37,24 @@ const runsPerConnection = 20;
 const runsIfOrderless = 3;
 
 class OutOfTime extends Error {}
+
+/** Thrown if the data has changed after it had seemed settled. All results so far may have been read too early. */
+class LateData extends Error {
+  readonly lateMs: number;
+
+  constructor(lateMs: number) {
+    super();
+    this.lateMs = lateMs;
+  }
+}
+
+/**
+ * What one run of the race has shown:
+ * - `refusal`: a refusal or an error that only the race gives.
+ * - `replies`: replies that no serial order gives.
+ * - `data`: replies that some serial order gives, but data that none does.
+ */
+type Finding = 'nothing' | 'refusal' | 'replies' | 'data';
 
 /** A message shows this many characters of a value. */
 const maxValueLength = 100;
@@ -55,7 +75,14 @@ class Recorder {
   readonly #startedAt = performance.now();
   readonly #serialRuns = new Map<string, SerialRun>();
   readonly #results = new Map<string, RaceRun & { count: number }>();
+  readonly #findRun = (serial: Serial): SerialRun | undefined => this.#serialRuns.get(identifySerial(serial));
   #runs = 0;
+  /** Whether the store still has the data of the race's latest run, because no serial run has followed. */
+  #hasRaceData = false;
+  /** Whether a racing command has had an error with an unknown outcome. */
+  #hasError = false;
+  /** The time spent watching for late data, which does not count toward the call's budget. */
+  #watchedMs = 0;
 
   constructor(runner: Runner, command: RaceCommand, model: RaceModel) {
     this.#runner = runner;
@@ -65,32 +92,63 @@ class Recorder {
 
   get record(): RaceRecord {
     const results = [...this.#results.values()];
-    return { model: this.#model, runs: this.#runs, results, serialRuns: [...this.#serialRuns.values()] };
+    const record = { model: this.#model, runs: this.#runs, results, serialRuns: [...this.#serialRuns.values()] };
+    return this.#hasError ? { ...record, interruption: 'error' } : record;
   }
 
   /** Repeats the race until it gives a result that no serial order gives, or until its runs or its time are used up. */
   async search(): Promise<void> {
     const isPromising = (await this.#mayDependOnOrder()) || this.#command.race.copies !== undefined;
     const runs = isPromising ? this.#command.runs : runsIfOrderless;
-    while (!(await this.#race())) if (this.#runs >= runs || this.#runner.isScheduled || this.#isOver) return;
+    const findings = new Set<Finding>();
+    do findings.add(await this.#race());
+    while (
+      !findings.values().some((one) => this.#isSought(one)) &&
+      !(this.#hasError || this.#runs >= runs || this.#runner.isScheduled || this.#isOver)
+    );
+    if (findings.values().every((one) => one === 'nothing')) return;
     // Rerun the serial orders now. This exposes most results that merely depend on the clock, before time goes into
     // shrinking.
     await this.#repeatSerialRuns();
+    if (findings.has('data')) await this.lookForLateData();
+  }
+
+  /**
+   * Repeats the race until only its data is wrong, or at most a few times, and then watches whether the data changes.
+   * @throws LateData if it does.
+   */
+  async lookForLateData(): Promise<void> {
+    const { raceMs } = planWatches(this.#command);
+    if (raceMs === 0 || this.#watchedMs > 0 || this.#hasError) return;
+    for (let count = 1; !this.#isLate; count++) {
+      const isLast = count >= confirmation.runs || this.#runner.isScheduled || this.#isOver;
+      const [result] = await this.#runAtOnce();
+      if (this.#hasError) return;
+      const { kind } = explain(this.#command.race, this.#model, result!, this.#findRun);
+      if (isLast || kind !== 'explained') return await this.#watch(raceMs);
+    }
   }
 
   /**
    * Repeats a suspicious race, alternating with its serial orders, until the unexplained result has recurred
-   * `confirmation.hits` times. Gives up if that result is rarer than one in `command.runs`.
+   * `confirmation.hits` times. Gives up if that result is rarer than one in `command.runs`. If only the data is wrong, it
+   * once waits for the store to correct it.
    */
   async confirm(): Promise<void> {
     const random = seeded(JSON.stringify(this.#command.race));
     await this.#mayDependOnOrder();
     let hits = 0;
+    let dataHits = 0;
+    const needsWait = (): boolean => dataHits > 0 && this.#watchedMs === 0 && this.#maySettleLonger;
     // Each serial order must run as often as the race. An order that is added late catches up, so count the runs of each.
     const repeats = new Map<string, number>();
-    while (!this.#isOver && (this.#runs < confirmation.runs || hits < confirmation.hits)) {
-      if (this.#runs >= Math.max(confirmation.runs, this.#command.runs * (hits + 1))) return;
-      hits += Number(await this.#race());
+    while (!this.#isOver && (this.#runs < confirmation.runs || hits < confirmation.hits || needsWait())) {
+      if (this.#runs >= Math.max(confirmation.runs, this.#command.runs * (hits + 1))) break;
+      const finding = await this.#race();
+      if (this.#hasError && this.#command.seeksRefusal !== true) return;
+      hits += Number(this.#isSought(finding));
+      dataHits += Number(finding === 'data');
+      if (finding === 'data' && this.#hasRaceData && needsWait()) await this.#waitForData();
       for (const [id, serial] of this.#serialRuns)
         for (let count = repeats.get(id) ?? 1; count < this.#runs; repeats.set(id, ++count)) {
           if (this.#isOver) throw new OutOfTime();
@@ -102,6 +160,35 @@ class Recorder {
         await this.#repeat(random.pick([...this.#serialRuns.values()]));
       await this.#pace(this.#runs);
     }
+    if (needsWait()) throw new OutOfTime();
+  }
+
+  /** Watches the data of the race, and then that of a serial run, because either may have been read too early. */
+  async #waitForData(): Promise<void> {
+    const { raceMs, serialMs } = planWatches(this.#command);
+    await this.#watch(raceMs);
+    const serial = this.#serialRuns.values().find(({ order }) => order.length > 0);
+    if (serial === undefined) return;
+    await this.#repeat(serial);
+    await this.#watch(serialMs);
+  }
+
+  async #watch(limitMs: number): Promise<void> {
+    if (!this.#maySettleLonger) return;
+    const startedAt = performance.now();
+    const lateMs = await this.#runner.watch(limitMs);
+    this.#watchedMs += performance.now() - startedAt;
+    if (lateMs !== undefined) throw new LateData(lateMs);
+  }
+
+  /** False if every run already waits as long for its data as a store may take. */
+  get #maySettleLonger(): boolean {
+    const { settlesForMs, dataTimeoutMs = minDataTimeoutMs } = this.#command;
+    return settlesForMs < dataTimeoutMs;
+  }
+
+  #isSought(finding: Finding): boolean {
+    return finding !== 'nothing' && (finding === 'refusal') === (this.#command.seeksRefusal === true);
   }
 
   /**
@@ -132,7 +219,7 @@ class Recorder {
   }
 
   get #elapsedMs(): number {
-    return performance.now() - this.#startedAt;
+    return performance.now() - this.#startedAt - this.#watchedMs;
   }
 
   get #isOver(): boolean {
@@ -153,24 +240,36 @@ class Recorder {
     return true;
   }
 
-  /** Runs the race once, and returns whether its result is unexplained. */
-  async #race(): Promise<boolean> {
+  /** Runs the race once, and records its results. */
+  async #race(): Promise<Finding> {
     if (this.#runs % runsPerConnection === runsPerConnection - 1) await this.#runner.disconnect();
-    const results = await this.#runner.runAtOnce();
+    const results = await this.#runAtOnce();
     this.#runs++;
+    let found: Finding = 'nothing';
     for (const result of results) {
       this.#results.getOrInsert(JSON.stringify(result), { ...result, count: 0 }).count++;
-      if (await this.#isUnexplained(result)) return true;
+      const finding = await this.#judge(result);
+      if (finding === 'replies' || finding === 'data') return finding;
+      if (finding === 'refusal') found = finding;
     }
-    return false;
+    return found;
   }
 
-  async #isUnexplained(result: RaceRun): Promise<boolean> {
-    const findRun = (serial: Serial) => this.#serialRuns.get(identifySerial(serial));
+  async #runAtOnce(): Promise<readonly RaceRun[]> {
+    const results = await this.#runner.runAtOnce();
+    this.#hasRaceData = true;
+    this.#hasError ||= results.some((result) => findError(result) !== undefined);
+    return results;
+  }
+
+  async #judge(result: RaceRun): Promise<Finding> {
+    const { race } = this.#command;
     // The loop ends, because each pass adds one of finitely many serial runs.
     for (;;) {
-      const explanation = explain(this.#command.race, this.#model, result, findRun);
-      if (explanation.kind !== 'needs') return explanation.kind === 'unexplained';
+      const explanation = explain(race, this.#model, result, this.#findRun);
+      if (explanation.kind === 'unexplained')
+        return restsOnData(race, this.#model, result, this.#findRun) ? 'data' : 'replies';
+      if (explanation.kind !== 'needs') return explanation.kind === 'refused' ? 'refusal' : 'nothing';
       if (this.#isLate) throw new OutOfTime();
       await this.#add(explanation.serial);
     }
@@ -182,7 +281,7 @@ class Recorder {
   }
 
   async #add(serial: Serial): Promise<SerialRun> {
-    const run = await this.#runner.runSerially(serial);
+    const run = await this.#runSerially(serial);
     this.#serialRuns.set(identifySerial(serial), run);
     return run;
   }
@@ -193,21 +292,34 @@ class Recorder {
 
   async #repeat(first: SerialRun): Promise<void> {
     const { order, start } = first;
-    const again = await this.#runner.runSerially({ order, ...(start && { start }) });
+    const again = await this.#runSerially({ order, ...(start && { start }) });
     if (first.data === null && again.data === null) return;
     if (first.data === null || again.data === null) throw new Variation('the store accepted a snapshot only sometimes');
     const mismatch = compareSerialRuns(first, again);
-    if (mismatch !== undefined) throw new Variation(describeVariation(mismatch, [first, again]));
+    if (mismatch === undefined) return;
+    throw new ('command' in mismatch ? Variation : DataVariation)(describeVariation(mismatch, [first, again]));
+  }
+
+  #runSerially(serial: Serial): Promise<SerialRun> {
+    this.#hasRaceData = false;
+    return this.#runner.runSerially(serial);
   }
 }
 
 export async function recordRace(runner: Runner, command: RaceCommand, model: RaceModel): Promise<RaceRecord> {
   const recorder = new Recorder(runner, command, model);
+  const { stage, settlesForMs } = command;
+  const running =
+    stage === 'orders' ? recorder.listOrders() : stage === 'confirm' ? recorder.confirm() : recorder.search();
   try {
-    if (command.stage === 'orders') await recorder.listOrders();
-    else await (command.stage === 'confirm' ? recorder.confirm() : recorder.search());
+    await running.catch(async (error: unknown) => {
+      // A store that is known to work in the background may simply have been read too early.
+      if (error instanceof DataVariation && stage === 'search' && settlesForMs > 0) await recorder.lookForLateData();
+      throw error;
+    });
     return recorder.record;
   } catch (error) {
+    if (error instanceof LateData) return { ...recorder.record, results: [], serialRuns: [], lateMs: error.lateMs };
     if (error instanceof OutOfTime) return { ...recorder.record, isCutShort: true };
     if (error instanceof Variation) return { ...recorder.record, variation: error.message };
     throw error;

@@ -56,7 +56,7 @@ for my $run (1 .. $runs) {
   my @replies = map { my $socket = $sockets[$_]; map { (replies($socket, @{ $commands[$_] }))[-1] } @{ $sessions[$_] } } 0 .. $#sessions;
   my @last = (pop @replies, map { reply($sockets[$#sessions]) } 2 .. $copies);
   my $data = data();
-  # A server may refuse a command under contention.
+  # An error that no serial order gives may be an abort, so it does not prove the bug.
   next if grep({ $replies[$_] eq 'error' && !$may_fail[$_] } 0 .. $#replies) || !$may_fail[-1] && grep { $_ eq 'error' } @last;
   for my $result (map { join ' | ', @replies, $_, $data } @last) {
     next if $allowed{$result};

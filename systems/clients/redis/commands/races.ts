@@ -6,7 +6,7 @@ import { type Dump, markBuiltIn } from '../../../../src/core/store-commands.ts';
 import { raceShapes } from '../../../../src/store-api/commands/races/default-races.ts';
 import type { RaceHooks } from '../../../../src/store-api/commands/races/race-hooks.ts';
 import type { StoreAddress } from '../../../../src/store-api/definition.ts';
-import { Redirect, Refused } from '../../../../src/store-api/failures.ts';
+import { Aborted, Redirect, Refused } from '../../../../src/store-api/failures.ts';
 import type { Connection } from '../connection.ts';
 import { ArgumentDraws, mayBlock } from './arguments.ts';
 import { type CommandDescription, type ServerDescription, countKeys } from './description.ts';
@@ -115,10 +115,18 @@ const multiKeyWeight = 4;
 const weigh = (commands: readonly CommandDescription[]): readonly CommandDescription[] =>
   commands.flatMap((one) => Array.from({ length: countKeys(one.arguments) > 1 ? multiKeyWeight : 1 }, () => one));
 
+/**
+ * Matches the errors that depend on the state of the server instead of the data. Redis never aborts a command because of a
+ * conflict, but the transactions of RocksDB in Kvrocks can.
+ */
+const transient =
+  /^(?:BUSY|LOADING|TRYAGAIN|CLUSTERDOWN|MASTERDOWN|NOREPLICAS) |Resource busy|Operation failed\. Try again/;
+
 function throwIfError(reply: Json): Json {
   const error = (reply as { readonly error?: string } | null)?.error;
   if (error === undefined) return reply;
-  throw error.startsWith('READONLY') ? new Redirect(error) : new Refused(error);
+  if (error.startsWith('READONLY')) throw new Redirect(error);
+  throw transient.test(error) ? new Aborted(error) : new Refused(error);
 }
 
 export async function reset({ server }: Connection): Promise<void> {

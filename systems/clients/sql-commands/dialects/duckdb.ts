@@ -108,6 +108,8 @@ export const duckdb: SqlDialect = {
   shell,
   races: {
     model: 'snapshot-isolation',
+    // Constraints are checked against the latest rows, including those that are not committed yet.
+    isAbort: ({ message }) => /^(?:Transaction(?:Context)?|Constraint) Error/.test(message),
     hasSavepoints: false,
     upserts: onConflictClauses,
     maintenance: ['CHECKPOINT', 'CHECKPOINT', 'VACUUM ANALYZE t'],

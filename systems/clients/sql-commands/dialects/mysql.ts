@@ -159,6 +159,17 @@ const shell: SqlShell = {
   },
 };
 
+/**
+ * The errors that a concurrent transaction causes: a row changed since it was read (1020), a lock timeout (1205), a deadlock
+ * (1213), a table rebuilt since the snapshot (1412), and a write conflict in TiDB (9007).
+ */
+const aborts: ReadonlySet<unknown> = new Set([1020, 1205, 1213, 1412, 9007]);
+
+/** A duplicate key, and the two violations of a foreign key. */
+const keyErrors: ReadonlySet<unknown> = new Set([1062, 1451, 1452]);
+
+const errnoOf = ({ cause }: Error): unknown => (cause as { readonly errno?: unknown } | undefined)?.errno;
+
 export const mysql: SqlDialect = {
   grammar,
   lexicon: { family: 'mysql', metaPrefix: '\\' },
@@ -174,7 +185,7 @@ export const mysql: SqlDialect = {
       WHERE table_schema = database() AND table_name NOT REGEXP '^v[0-9]$' ORDER BY table_name, ordinal_position`),
   dump,
   verify,
-  isInternalError: ({ cause }) => internalErrors.has((cause as { readonly errno?: unknown } | undefined)?.errno),
+  isInternalError: (error) => internalErrors.has(errnoOf(error)),
   // SQLSTATE 45000 comes from a user's SIGNAL statement, which can raise any error number, even an internal one.
   mayBeRejection: ({ cause }) => (cause as { readonly sqlState?: unknown } | undefined)?.sqlState === '45000',
   mayDiffer: {
@@ -186,6 +197,10 @@ export const mysql: SqlDialect = {
   races: {
     model: 'serializable',
     session: (level) => [`SET SESSION TRANSACTION ISOLATION LEVEL ${level}`],
+    // Only at the level serializable does a transaction lock what it reads, so that its keys are checked against the rows
+    // that it has seen.
+    isAbort: (error, model) =>
+      aborts.has(errnoOf(error)) || (model === 'snapshot-isolation' && keyErrors.has(errnoOf(error))),
     shortLockWaits: ['SET innodb_lock_wait_timeout = 1, lock_wait_timeout = 1'],
     hasSavepoints: true,
     commitsBeforeSchemaChange: true,

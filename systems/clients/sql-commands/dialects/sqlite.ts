@@ -207,6 +207,8 @@ const tursoShell: SqlShell = {
 const races: RaceDialect = {
   model: 'serializable',
   session: () => ['PRAGMA foreign_keys = ON'],
+  // These are the texts of SQLITE_BUSY, SQLITE_LOCKED and SQLITE_SCHEMA.
+  isAbort: ({ message }) => /database (?:table |schema )?is locked|database schema has changed/.test(message),
   hasSavepoints: true,
   upserts: onConflictClauses,
   maintenance: ['PRAGMA wal_checkpoint(TRUNCATE)', 'PRAGMA wal_checkpoint(PASSIVE)', 'VACUUM', 'ANALYZE'],
@@ -246,6 +248,11 @@ export const turso: SqlDialect = {
   races: {
     ...races,
     model: 'snapshot-isolation',
+    isAbort: (error, model) =>
+      races.isAbort(error, model) ||
+      /database is busy|snapshot is stale|schema (?:changed|conflict)|write-write conflict|commit dependency aborted/i.test(
+        error.message,
+      ),
     modeQuery: 'PRAGMA journal_mode',
     beginByMode: { mvcc: 'BEGIN CONCURRENT' },
     driver: tursoDriver,

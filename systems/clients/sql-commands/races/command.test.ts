@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Refused } from '../../../../src/store-api/failures.ts';
+import { Refused, isAborted } from '../../../../src/store-api/failures.ts';
 import { format, runSteps, simplify } from './command.ts';
 
 const transaction = (...texts: string[]) => ({
@@ -28,4 +28,14 @@ test.each([
   const reader = { read, tryRead: (sql: string) => read(sql).catch(() => undefined) };
   await runSteps(withSavepoint, reader, async () => {}).catch(() => null);
   expect(sent.at(-1)).toBe(end);
+});
+
+test.each([
+  [['undone', 'ROLLBACK TO s'], true],
+  [['ROLLBACK TO s'], false],
+  [['undone', 'kept'], false],
+])('if the engine rejects %j, the transaction counts as aborted: %s', async (rejected, isAbort) => {
+  const read = (sql: string) => (rejected.includes(sql) ? Promise.reject(new Refused()) : Promise.resolve([]));
+  const reader = { read, tryRead: (sql: string) => read(sql).catch(() => undefined) };
+  expect(await runSteps(withSavepoint, reader, async () => {}).catch(isAborted)).toBe(isAbort);
 });

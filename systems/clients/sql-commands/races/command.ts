@@ -1,7 +1,7 @@
 /** A command of the workload `races` for SQL: one statement, or a whole transaction. */
 import type { Json } from '../../../../src/core/json.ts';
 import type { Turn } from '../../../../src/store-api/commands/races/race-hooks.ts';
-import { Refused, isRedirect } from '../../../../src/store-api/failures.ts';
+import { Aborted, isRedirect, isRefused } from '../../../../src/store-api/failures.ts';
 import { kindOfStatement } from '../command.ts';
 import type { Reader, Statement } from '../dialect.ts';
 
@@ -50,19 +50,24 @@ export async function runSteps(
   turn: Turn,
 ): Promise<readonly Json[]> {
   const replies: Json[] = [];
+  let followsRejection = false;
   try {
     for (const { sql, position, hasReply, isUndone } of steps) {
       await turn(position);
       const rows = await (isUndone ? tryRead : query)(sql);
+      followsRejection = rows === undefined;
       replies.push(
         hasReply && rows ? rows.toSorted((one, other) => (JSON.stringify(one) < JSON.stringify(other) ? -1 : 1)) : null,
       );
     }
   } catch (error) {
     if (ends !== undefined && replies.length > 0) await query('ROLLBACK').catch(() => null);
+    // A deadlock in a statement that was to be undone may end the whole transaction, so that its savepoint is gone.
+    if (followsRejection && isRefused(error) && !isRedirect(error))
+      throw new Aborted(error.message, { cause: error.cause });
     // After a redirect, the whole command is resent to another node. That is safe only if none of its steps has run here.
     throw isRedirect(error) && replies.length > 0 ? new Error(error.message, { cause: error }) : error;
   }
-  if (ends === 'ROLLBACK') throw new Refused('the session rolled it back');
+  if (ends === 'ROLLBACK') throw new Aborted('the session rolled it back');
   return replies;
 }

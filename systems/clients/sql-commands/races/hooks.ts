@@ -4,6 +4,7 @@ import type { RaceModel } from '../../../../src/core/race.ts';
 import { anyTransactionModels } from '../../../../src/protocol/guarantees.ts';
 import type { RaceHooks } from '../../../../src/store-api/commands/races/race-hooks.ts';
 import type { StoreAddress } from '../../../../src/store-api/definition.ts';
+import { Aborted, isRedirect, isRefused } from '../../../../src/store-api/failures.ts';
 import { isolationLevel } from '../../sql.ts';
 import type { RaceDialect, Reader } from '../dialect.ts';
 import { type RacingSql, format, kindOf, listParts, runSteps, simplify } from './command.ts';
@@ -42,7 +43,14 @@ export function createRaceHooks<C>(
       for (const sql of dialect.shortLockWaits ?? []) await tryRead(sql);
     },
     reset: (client) => dropTables(sessionOf(client).read),
-    run: (client, command, _address, turn) => runSteps(command, sessionOf(client), turn),
+    run: (client, command, address, turn) =>
+      runSteps(command, sessionOf(client), turn).catch((error: unknown) => {
+        if (!isRefused(error) || isRedirect(error)) throw error;
+        // Maintenance changes no data, and an engine may decline it while any other transaction is open.
+        const isAbort =
+          dialect.maintenance.includes(format(command)) || dialect.isAbort(error, findModel(dialect, address));
+        throw isAbort ? new Aborted(error.message, { cause: error.cause }) : error;
+      }),
     dump: (client) => dumpTables(sessionOf(client)),
     check: (client, dump, accepted) => checkTables(sessionOf(client), dump, accepted),
     restore,
