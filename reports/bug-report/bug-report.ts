@@ -153,6 +153,8 @@ const textBlock = (lines: readonly string[]): string =>
     'text',
   );
 
+const quote = (text: string): string => escapeMarkdown(hideKnownSecrets(text));
+
 function describeResult({
   report,
   claims,
@@ -164,7 +166,6 @@ function describeResult({
     refusedToStart = [],
     faults,
   } = report;
-  const quote = (text: string): string => escapeMarkdown(hideKnownSecrets(text));
   const guarantee = `The test assumes ${claims.length === 0 ? '' : `the guarantee ${claims.map(codeSpan).join(' and ')}, and `}that acknowledged writes survive ${survivesPowerLoss ? 'a power loss' : 'a kill'}.`;
   if (outcome.exitCode === 1) {
     const lost = incident?.lostWrites?.count ?? 0;

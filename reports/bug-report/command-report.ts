@@ -54,7 +54,7 @@ export function formatCommandReport(run: Run, steps: CommandSteps): string {
     ...describeResult(run, steps),
     '## Steps',
     `Start ${pluralize(plan.nodes.length, 'node')} without data${setup?.starts[0] === undefined ? '' : ', as the section Setup shows'}. ${race === undefined ? explainSteps(steps) : 'The test called its hook `reset` before each run of the race.'}`,
-    ...(race === undefined ? [block(hidePaths(hideKnownSecrets(lines.join('\n'))))] : describeRace(race)),
+    ...(race === undefined ? [block(clean(lines.join('\n')))] : describeRace(race)),
     ...(script === undefined
       ? []
       : [
@@ -72,9 +72,10 @@ const tableRow = (cells: readonly string[]): string =>
 const table = (header: readonly string[], rows: readonly (readonly string[])[]): string =>
   [header, header.map(() => '---'), ...rows].map(tableRow).join('\n');
 
+const clean = (text: string): string => hidePaths(hideKnownSecrets(text));
+const code = (text: string): string => codeSpan(clean(text));
+
 function describeRace(race: RaceEvidence): readonly string[] {
-  const clean = (text: string): string => hidePaths(hideKnownSecrets(text));
-  const code = (text: string): string => codeSpan(clean(text));
   const { setup, sessions, steps, orders, data } = race;
   const lanes = steps.map((step) =>
     sessions.map((_, session) => (session === step.session ? code(formatStep(step)) : '')),

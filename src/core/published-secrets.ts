@@ -46,11 +46,12 @@ export const maskVariables = (variables: readonly (readonly [name: string, value
     return parts.filter(({ length }) => length >= minDistinctLength).map((part) => [part, `\${${name}}`] as const);
   });
 
+/** A name such as SORT_KEY often holds an ordinary word. */
+const isSecret = (name: string, value: string): boolean =>
+  isCredentialName(name) && (!/key$/i.test(name) || value.length >= minDistinctLength || /\d/.test(value));
+
 /** Masks the values of the flags and variables that are named like secrets, and the passwords in their URLs. */
 export function maskSettings(settings: readonly (readonly [name: string, value: string])[]): readonly MaskedValue[] {
-  // A name such as SORT_KEY often holds an ordinary word.
-  const isSecret = (name: string, value: string): boolean =>
-    isCredentialName(name) && (!/key$/i.test(name) || value.length >= minDistinctLength || /\d/.test(value));
   return settings
     .flatMap(([name, value]) => [...(isSecret(name, value) ? [value] : []), ...listUrlPasswords(value)])
     .filter((value) => value.length >= minLength && !/^\$[{(A-Z_]/.test(value))
@@ -70,15 +71,15 @@ export function maskValues(text: string, applies: (value: string) => boolean = (
   });
 }
 
+const toPattern = (value: string): string => {
+  const parts = value.length > maxPartLength ? (value.match(/.{500,1000}(?=.{500}|$)/gs) ?? []) : listEncodings(value);
+  // A shell and SQL each have their own way to escape a single quote.
+  const quoted = [String.raw`'\''`, "''"].map((quote) => (parts[0] as string).replaceAll("'", quote));
+  return `(${[...new Set([...parts, ...quoted])].map(matchSecret).join('|')})`;
+};
+
 function compile(): NonNullable<typeof compiled> {
   // The longest value comes first, because a URL contains its password.
   const values = [...masks.keys()].toSorted((one, other) => other.length - one.length);
-  const toPattern = (value: string): string => {
-    const parts =
-      value.length > maxPartLength ? (value.match(/.{500,1000}(?=.{500}|$)/gs) ?? []) : listEncodings(value);
-    // A shell and SQL each have their own way to escape a single quote.
-    const quoted = [String.raw`'\''`, "''"].map((quote) => (parts[0] as string).replaceAll("'", quote));
-    return `(${[...new Set([...parts, ...quoted])].map(matchSecret).join('|')})`;
-  };
   return { pattern: new RegExp(values.map(toPattern).join('|'), 'g'), values };
 }

@@ -126,6 +126,13 @@ export async function recordHere(
   }
 }
 
+const openJournal = (folder: RecordFiles['folder'] | null, resultsFolder: RecordSettings['resultsFolder']): Journal =>
+  new Journal(
+    folder === null || resultsFolder === null
+      ? null
+      : fileSink(join(folder.path, 'history.jsonl'), inResultsFolder(resultsFolder)),
+  );
+
 async function deployAndDrive(
   settings: RecordSettings,
   blocked: BlockedAttempts | undefined,
@@ -138,11 +145,7 @@ async function deployAndDrive(
   const startTime = performance.now();
   const warnings: string[] = [];
   // Open the journal before starting the nodes, to fail fast.
-  using journal = new Journal(
-    folder === null || resultsFolder === null
-      ? null
-      : fileSink(join(folder.path, 'history.jsonl'), inResultsFolder(resultsFolder)),
-  );
+  using journal = openJournal(folder, resultsFolder);
   const choices =
     recorder ?? (plan.pattern.kind === 'script' ? new ScriptedChoices(plan.pattern.script, plan) : undefined);
   setAssertionsEnabled(plan.assertions !== false);

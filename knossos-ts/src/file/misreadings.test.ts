@@ -235,7 +235,7 @@ describe('records of whole operations', () => {
   test.for([
     ['plum', 0],
     ['', 2],
-  ] as const)('test sequential consistency only if an early dequeue of "%s" sees an update', async ([value, code]) => {
+  ] as const)('check sequential consistency only if an early dequeue of "%s" sees an update', async ([value, code]) => {
     const text = table('client,op,value,start,end', `1,dequeue,${value},1,2`, '0,enqueue,plum,3,4');
     expect(await codeOf(text, '--models', 'sequential')).toBe(code);
   });

@@ -48,9 +48,10 @@ function* utf8Pieces(file: number, buffer: Buffer, length: number): Generator<Pi
   if (rest > 0) yield truncatedCharacter;
 }
 
+const linesOf = (bytes: Buffer): readonly string[] => bytes.toString('latin1').split('\n');
+
 /** Returns the error for the first invalid line of `piece`, which starts at byte `offset` of the file. */
 function notUtf8(file: number, offset: number, piece: Buffer): HistoryError {
-  const linesOf = (bytes: Buffer): readonly string[] => bytes.toString('latin1').split('\n');
   let line = 1 + linesOf(piece).findIndex((text) => !isUtf8(Buffer.from(text, 'latin1')));
   const earlier = Buffer.allocUnsafe(pieceBytes);
   for (let at = 0; at < offset; at += pieceBytes)

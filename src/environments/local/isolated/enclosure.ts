@@ -20,7 +20,7 @@ export const enclosedFaults: Pick<Environment, 'faults' | 'limitations'> = {
 
 /**
  * Picks `count` of the CPU cores that this process may use. The choice depends on the pid, so that two concurrent
- * searches rarely pick the same cores.
+ * searches rarely pick the same cores. At least two are picked, because one core hides the races between threads.
  */
 export function chooseCores(count: number): readonly number[] {
   const list = /^Cpus_allowed_list:\s*(.+)$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '';
@@ -28,7 +28,8 @@ export function chooseCores(count: number): readonly number[] {
     const [first = 0, last = first] = range.split('-').map(Number);
     return Array.from({ length: last - first + 1 }, (_, index) => first + index);
   });
-  return Array.from({ length: count }, (_, index) => cores[(process.pid + index) % cores.length] as number);
+  const length = Math.min(Math.max(2, count), cores.length);
+  return Array.from({ length }, (_, index) => cores[(process.pid + index) % cores.length] as number);
 }
 
 /**

@@ -67,11 +67,11 @@ export class Servers {
   #hasStarted = false;
 
   constructor(options: ServersOptions) {
-    const { system, deployment, timeline, network, messages, random, clock } = options;
+    const { system, deployment, timeline, messages, random, clock } = options;
     this.#options = options;
     this.stalls = new ThreadStalls(timeline, system.intendedExits);
     const project = projectOf(system);
-    const { nodes, hasMessageFaults, onTcpMessage, blocked } = deployment;
+    const { nodes, blocked } = deployment;
     const addresses = assignAddresses(nodes.length, project);
     const clientHost = { name: testClients, address: addresses.clients, isNode: false };
     const hosts = addresses.servers.map((address, index) => ({
@@ -79,27 +79,11 @@ export class Servers {
       address,
       isNode: index < nodes.length,
     }));
-    const serviceOf = (host: StreamHost): string =>
-      project?.services[hosts.indexOf(host)]?.service ??
-      (host.isNode ? (system.roleOf?.(host.name as NodeId) ?? 'node') : host.name);
     const containers = createContainers(hosts, project, options.images, this.scratch);
     this.#servers = new Map(
       nodes.map((node, index) => [node, this.#createServer(hosts[index] as StreamHost, containers[index])]),
     );
-    const streams = new Streams({
-      hosts: [clientHost, ...hosts],
-      timeline,
-      network,
-      messages,
-      confinement: blocked && {
-        blocked,
-        nameOf: (host) => (host === clientHost ? 'the client' : host.name),
-        hasImage: (host) => containers[hosts.indexOf(host)] !== undefined,
-      },
-      onData: (stage, from, to) => this.#onData(stage, from, to),
-      serviceOf: hasMessageFaults === true || onTcpMessage !== undefined ? serviceOf : undefined,
-    });
-    if (onTcpMessage !== undefined) streams.watch((message) => (onTcpMessage(message), 'send'));
+    const streams = this.#createStreams(clientHost, hosts, (host) => containers[hosts.indexOf(host)] !== undefined);
     this.#project =
       project &&
       new SimulatedProject({
@@ -138,6 +122,33 @@ export class Servers {
     this.launcher = new ServerLauncher(this.#parts);
     this.recoveries = new ServerRecoveries(this.#parts);
     this.faults = new ServerFaults(this.#parts);
+  }
+
+  #createStreams(
+    clientHost: StreamHost,
+    hosts: readonly StreamHost[],
+    hasImage: (host: StreamHost) => boolean,
+  ): Streams {
+    const { system, deployment, timeline, network, messages } = this.#options;
+    const { hasMessageFaults, onTcpMessage, blocked } = deployment;
+    const serviceOf = (host: StreamHost): string =>
+      projectOf(system)?.services[hosts.indexOf(host)]?.service ??
+      (host.isNode ? (system.roleOf?.(host.name as NodeId) ?? 'node') : host.name);
+    const streams = new Streams({
+      hosts: [clientHost, ...hosts],
+      timeline,
+      network,
+      messages,
+      confinement: blocked && {
+        blocked,
+        nameOf: (host) => (host === clientHost ? 'the client' : host.name),
+        hasImage,
+      },
+      onData: (stage, from, to) => this.#onData(stage, from, to),
+      serviceOf: hasMessageFaults === true || onTcpMessage !== undefined ? serviceOf : undefined,
+    });
+    if (onTcpMessage !== undefined) streams.watch((message) => (onTcpMessage(message), 'send'));
+    return streams;
   }
 
   /**
