@@ -2,12 +2,14 @@
 import { traitsOf } from '../src/core/environment-traits.ts';
 import { formatDuration, formatElapsed, formatTime } from '../src/core/time-format.ts';
 import { formatCount, pluralize } from '../src/core/format.ts';
+import { computeFigures } from '../src/report/figures.ts';
 import type { Incident } from '../src/report/incident.ts';
 import { coverageLabel, describeTiming } from '../src/report/labels.ts';
 import type { FaultReport, RunReport } from '../src/report/run-report.ts';
 import { alignColumns } from './align-columns.ts';
 import { describeClockError, formatOffsets } from './clock-error.ts';
 import { describeExtent, findCause } from './failure-summary.ts';
+import { listMeasured } from './rows/fault-figures.ts';
 import { impactCell, impactColumns, listFaultRows } from './fault-impact.ts';
 import { describeGroup, groupName, lostWriteLines } from './groups.ts';
 import { getMessageNotes } from './message-notes.ts';
@@ -71,6 +73,7 @@ export function detailRows(run: RunReport, paint: Paint): readonly Row[] {
     ['messages', [...messageLines(run), ...getMessageNotes(run)]],
     ['counters', (run.figures ?? []).map((figure) => sanitize(figure))],
     ['Byzantine', byzantineLines(run)],
+    ['served', servedLines(run)],
     ['faults', faultLines(run, paint)],
     ['by fault', impactLines(run)],
     ['groups', groupLines(run)],
@@ -129,7 +132,7 @@ function operationLines({ plan, counts, functions, durations, timing, leaderChan
   const leaders = leaderChanges === null ? '' : `; ${pluralize(leaderChanges, 'leader change')}`;
   const took = `ran for ${formatDuration(durations.run * 1e9)}${traitsOf(plan.environment).hasVirtualTime ? ' of virtual time' : ''}, checked in ${formatDuration(durations.check * 1e9)}${leaders}`;
   return [
-    `${formatCount(counts.operations)} total: ${split}; ${formatCount(counts.okDuringFaults)} served during faults`,
+    `${formatCount(counts.operations)} total: ${split}`,
     ...(each === '' ? [] : [each]),
     took,
     ...(timing === undefined ? [] : [`store timing: ${describeTiming(timing)}`]),
@@ -140,9 +143,15 @@ function availabilityLines({ availability }: RunReport): readonly string[] {
   if (availability === undefined) return [];
   const { okFraction, required } = availability;
   return [
-    `${formatAvailability(okFraction)} of the calls succeeded${required === null ? '' : `; ${formatRequirement(required)}`}`,
+    `${formatAvailability(okFraction)} of all calls in the run succeeded${required === null ? '' : `; ${formatRequirement(required)}`}`,
   ];
 }
+
+const servedLines = (run: RunReport): readonly string[] =>
+  listMeasured(computeFigures(run)).map(
+    ({ name, value, details, meaning }) =>
+      `${name} ${value}${details.length === 0 ? '' : ` (${details.join(', ')})`}: ${meaning}`,
+  );
 
 function messageLines({ messages }: RunReport): readonly string[] {
   if (messages === undefined) return [];

@@ -29,9 +29,11 @@ test('with --verbose, prints a violation, from the verdict to the repeat command
 
       models      ✗ linearizable  violated (claimed): 21 of 51 keys are not linearizable
                   ✓ sequential    holds (not claimed): one order explains all 51 keys
-      operations  9,787 total: 8,182 ok, 1,547 fail, 58 info; 3,615 served during faults
+      operations  9,787 total: 8,182 ok, 1,547 fail, 58 info
                   read 4,410 of 4,893 ok, write 2,360 of 2,936 ok, cas 1,412 of 1,958 ok
                   ran for 60.0 s, checked in 90.0 ms; 4 leader changes
+      served      availability 93.8% (3,207 of 3,215 reads, 408 of 639 writes): the fraction of operations that succeeded during faults, from the confirmation of a fault until its healing
+                  recovery 1.2 s: the longest time from the end of a healing until a value was written again
       faults      3 injected, all confirmed and healed: partition once, kill once, pause once
       incident    Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3’s write of 42 was acknowledged.
                   at 18.94 s on n1, during partition n1 (primary) n2 | n3 n4 n5
@@ -215,7 +217,7 @@ describe('without --verbose', () => {
   test('a pass says what was tested, and which stronger model does not hold', () => {
     expect(summaryText(weakerClaim().run, brief)).toMatchInlineSnapshot(`
       "✓ Raft passed: the history is sequentially consistent.
-        tested      5 nodes, 8,182 of 9,787 operations ok, 4 leader changes; faults: 3 injected, all confirmed and healed: partition once, kill once, pause once
+        tested      5 nodes, 8,182 of 9,787 operations ok, 4 leader changes; faults: 3 injected, all confirmed and healed: partition once, kill once, pause once; availability during faults 93.8% (3,207 of 3,215 reads, 408 of 639 writes); recovery of writes at most 1.2 s after a healing
         note        All 51 keys have an order that explains them. 3,615 operations succeeded while a fault was active. The history violates linearizability, which is not claimed.
         report      store/raft-register-partition+kill+pause/20261120T134502.123Z/index.html"
     `);

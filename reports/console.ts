@@ -5,6 +5,7 @@ import { splitPosition } from '../src/core/observed/stack-trace.ts';
 import { capitalize, formatCount, pluralize, joinNames } from '../src/core/format.ts';
 import type { ReportFiles, Reporter } from '../src/report/reporter.ts';
 import { describeReason } from '../src/report/reasons.ts';
+import { computeFigures } from '../src/report/figures.ts';
 import { modelNoun } from '../src/report/labels.ts';
 import type { RunReport } from '../src/report/run-report.ts';
 import {
@@ -14,6 +15,7 @@ import {
   describeFailure,
   findCause,
 } from './failure-summary.ts';
+import { describeFigures } from './rows/fault-figures.ts';
 import { getMessageNotes } from './message-notes.ts';
 import { describeOtherIncidents, describeOtherKind, describeTotalLoss, endsInOutage } from './run-totals.ts';
 import { shrinkageRow } from './shrinkage.ts';
@@ -206,7 +208,7 @@ function excerptOutput(run: RunReport, maxLines: number): readonly string[] {
  * sentences of a row are joined into one line, so that none has to be dropped.
  */
 const passRows = (run: RunReport, paint: Paint): readonly Row[] => [
-  ['tested', [describeTested(run, paint)]],
+  ['tested', [[describeTested(run, paint), ...describeFigures(computeFigures(run))].join('; ')]],
   ['figures', summarizeCalls(run).needsFigures ? figureLines(run) : []],
   ['assertions', optionalLine(describeProperties(run))],
   ['settings', optionalLine(describeSettings(run))],

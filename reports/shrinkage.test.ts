@@ -13,16 +13,16 @@ const shrinkage: Shrinkage = {
 
 test('shows the sizes before and after', () => {
   expect(shrinkageLines(shrinkage)).toEqual([
-    'from 70 faults, 2,700 operations, 10 clients, 5 nodes, 20.0 s',
-    'to   1 fault, 8 operations, 2 clients, 3 nodes, 432 ms',
+    'from 70 faults, 2,700 operations, 10 clients, 5 nodes',
+    'to   1 fault, 8 operations, 2 clients, 3 nodes',
   ]);
 });
 
 test('counts disturbances if there were any, and says if shrinking is incomplete', () => {
   const before = { ...shrinkage.before, disturbances: 31 };
   expect(shrinkageLines({ ...shrinkage, before, isComplete: false })).toEqual([
-    'from 70 faults, 31 network or clock events, 2,700 operations, 10 clients, 5 nodes, 20.0 s',
-    'to   1 fault, 0 network or clock events, 8 operations, 2 clients, 3 nodes, 432 ms',
+    'from 70 faults, 31 network or clock events, 2,700 operations, 10 clients, 5 nodes',
+    'to   1 fault, 0 network or clock events, 8 operations, 2 clients, 3 nodes',
     'shrinking is incomplete, so a smaller run may exist',
   ]);
 });

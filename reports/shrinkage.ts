@@ -1,10 +1,10 @@
 /** Describes how much smaller shrinking made a run. */
-import { formatDuration } from '../src/core/time-format.ts';
 import { pluralize } from '../src/core/format.ts';
 import type { RunSize, Shrinkage } from '../src/report/shrinkage.ts';
 
 const formatCalls = ({ operations, unit }: RunSize): string => pluralize(operations, unit ?? 'operation');
 
+/** Leaves out `seconds`, which is the length of a script, and would contradict the duration on the page of its run. */
 export const formatRunSize = (size: RunSize, hasDisturbances: boolean = size.disturbances > 0): string =>
   [
     pluralize(size.faults, 'fault'),
@@ -12,7 +12,6 @@ export const formatRunSize = (size: RunSize, hasDisturbances: boolean = size.dis
     formatCalls(size),
     pluralize(size.clients, 'client'),
     pluralize(size.nodes, 'node'),
-    formatDuration(Math.round(size.seconds * 1e9)),
   ].join(', ');
 
 type Sizes = Pick<Shrinkage, 'before' | 'after' | 'anomaly' | 'isComplete'>;

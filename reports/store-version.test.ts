@@ -17,7 +17,7 @@ function renderReports(store: string | null): readonly string[] {
   const record = { command: 'test', rows: [row], skipped: [] } as unknown as CommandRecord;
   return [
     summaryText(run, { folder: null, colour: false, verbose: true }),
-    String(facts(run)),
+    String(facts(run, [])),
     /<header[^]*?<\/header>/.exec(page(run, []))?.[0] ?? '',
     briefText(row, 'store'),
     briefText({ ...row, exitCode: 0 }, 'store'),

@@ -44,9 +44,9 @@ const fault = (ms: number, kind: string, proof: string, healed: string): FaultRe
   endedAt: (ms + 100) * 1e6,
   proof: { held: true, text: proof },
   healed: { held: true, text: healed },
-  during: { ok: 0, fail: 0, info: 0 },
-  served: { reads: { ok: 0, all: 0 }, writes: { ok: 0, all: 0 }, waited: 0 },
-  writes: { ok: 0, all: 0, againAfter: null },
+  served: { reads: { ok: 0, all: 0 }, writes: { ok: 0, all: 0 } },
+  confirmed: null,
+  recovery: null,
 });
 
 const write = (ms: number, key: string, error?: string): DiskBugFacts['operations'][number] => ({

@@ -1,15 +1,19 @@
 /** Key figures of a run: the system tested, the duration, and the operation counts. */
+import type { HistoryEvent } from 'knossos-ts';
 import { traitsOf } from '../../src/core/environment-traits.ts';
-import { formatDuration } from '../../src/core/time-format.ts';
+import { formatDuration, formatTime } from '../../src/core/time-format.ts';
 import { formatSettings } from '../../src/core/options/settings.ts';
-import { capitalize, formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
+import { capitalize, formatCount, pluralize } from '../../src/core/format.ts';
+import { computeFigures } from '../../src/report/figures.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { summarizeCalls, countSuccesses, formatAvailability, formatRequirement } from '../wording.ts';
+import { listMeasured } from '../rows/fault-figures.ts';
+import { summarizeCalls, formatAvailability, formatRequirement } from '../wording.ts';
 import { type Content, type Markup, html } from './markup.ts';
 import { describeTiming } from '../../src/report/labels.ts';
 
-export function facts(run: RunReport): Markup {
-  const { plan, counts, durations, faults, coverage, versions, leaderChanges, trace } = run;
+export function facts(run: RunReport, history: readonly HistoryEvent[]): Markup {
+  const { plan, durations, coverage, versions, leaderChanges, trace } = run;
+  const [from, to] = [history[0], history.at(-1)].map((event) => formatTime(event?.time ?? 0));
   const met = coverage.filter((item) => item.met).length;
   const settings = formatSettings(plan.workloadOptions);
   const bug = plan.bug === null ? 'no planted bug' : `planted bug ${plan.bug}`;
@@ -17,13 +21,12 @@ export function facts(run: RunReport): Markup {
   return html`<dl class="facts">
     ${callsFact(run)}
     ${fact('System', plan.system, `${version ?? bug} · ${plan.environment}, ${pluralize(plan.nodes.length, 'node')}`)}
-    ${fact(traitsOf(plan.environment).hasVirtualTime ? 'Virtual time' : 'Duration', formatDuration(durations.run * 1e9), `setup ${formatDuration(durations.setup * 1e9)} · checked in ${formatDuration(durations.check * 1e9)}`)}
+    ${fact(traitsOf(plan.environment).hasVirtualTime ? 'Virtual time' : 'Duration', formatDuration(durations.run * 1e9), `from ${from} to ${to} · setup ${formatDuration(durations.setup * 1e9)} · checked in ${formatDuration(durations.check * 1e9)}`)}
     ${fact('Seed', String(plan.seed), `harness ${versions.harness} · Node ${versions.node}`)}
     ${fact('Workload', plan.workload, settings.join(' · ') || pluralize(plan.concurrency, 'client'))}
-    ${fact('Served during faults', faults.length === 0 ? '–' : formatCount(counts.okDuringFaults), faults.length === 0 ? 'no fault was active' : `${formatPercent(countSuccesses(counts), counts.operations)} of all operations succeeded`)}
     ${fact('Coverage', `${met} of ${coverage.length} met`, 'requirements for a conclusive run')}
     ${fact('Leader changes', leaderChanges === null ? '–' : formatCount(leaderChanges), trace === null ? '' : `trace ${trace.hash.slice(0, 12)} of ${pluralize(trace.events, 'event')}`)}
-    ${messageFacts(run)} ${availabilityFact(run)} ${binariesFact(run)}
+    ${faultFacts(run)} ${messageFacts(run)} ${availabilityFact(run)} ${binariesFact(run)}
     ${
       run.timing !== undefined &&
       html`<div class="wide">
@@ -45,6 +48,11 @@ function callsFact(run: RunReport): Markup {
   const { unit, total, outcomes } = summarizeCalls(run);
   return fact(capitalize(`${unit}s`), formatCount(total), outcomes.join(' · '));
 }
+
+const faultFacts = (run: RunReport): Content =>
+  listMeasured(computeFigures(run)).map(({ name, value, details, meaning }) =>
+    fact(capitalize(name), value, [...details, meaning].join(' · ')),
+  );
 
 function messageFacts({ messages }: RunReport): Content {
   if (messages === undefined) return null;
@@ -69,7 +77,7 @@ function availabilityFact({ availability, counts }: RunReport): Content {
   const { okFraction, required } = availability;
   const succeeded = `${formatCount(counts.ok)} of ${pluralize(counts.operations, 'call')} ${counts.rejected === undefined ? 'succeeded' : 'were answered'}`;
   return fact(
-    'Availability',
+    'Successes in the whole run',
     formatAvailability(okFraction),
     required === null ? succeeded : `${succeeded} · ${formatRequirement(required)}`,
   );

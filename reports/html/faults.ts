@@ -36,7 +36,8 @@ function faultsTable(run: RunReport): Content {
         <tr>
           <th scope="col">Fault</th>
           <th scope="col">When</th>
-          <th scope="col">Served in that time</th>
+          <th scope="col">Served</th>
+          <th scope="col">Recovery</th>
           ${columns.map(({ title }) => html`<th scope="col">${title}</th>`)}
         </tr>
       </thead>
@@ -45,10 +46,12 @@ function faultsTable(run: RunReport): Content {
       </tbody>
     </table>
     <p class="sub caption">
-      “Served” covers the fault itself. The later columns continue until the next fault starts, so overlapping faults
-      share their figures. A lost write counts for every fault that was active after its data was last seen, and before
-      it was first found missing.
-      ${run.outages?.byGroup !== undefined && '“Served” counts all groups, and the later columns only those under “Counted in”.'}
+      “Served” covers the time from the confirmation of the fault until the request to heal it. A cas is a write even if
+      it is rejected. “Recovery” lasts from the end of the healing until a value was written again. The other columns
+      count from the request for the fault until the next fault starts, so overlapping faults share their figures. A
+      lost write counts for every fault that was active after its data was last seen, and before it was first found
+      missing.
+      ${run.outages?.byGroup !== undefined && '“Served” counts all groups, and the other columns only those under “Counted in”.'}
       ${left > 0 && `${pluralize(left, 'more fault')} in results.json.`}
     </p>`;
 }
@@ -95,7 +98,7 @@ function summarize(all: readonly FaultReport[]): string {
 /** A cell with more characters, such as a list of groups, may wrap, so that the fault's name keeps its room. */
 const maxUnwrapped = 12;
 
-/** The row's figures count until the healing was confirmed, but the messages may show that the fault had ended earlier. */
+/** A fault ends when its healing is confirmed, but the messages may show that the fault had ended earlier. */
 function describeLength(fault: FaultReport, run: RunReport): string {
   const { begunAt, endedAt } = fault;
   if (endedAt === null) return 'until the end';
@@ -105,7 +108,7 @@ function describeLength(fault: FaultReport, run: RunReport): string {
 }
 
 function row(fault: FaultReport, columns: readonly ImpactColumn[], run: RunReport): Markup {
-  const { nemesis, kind, targets, label = targets, begunAt, impact } = fault;
+  const { nemesis, kind, targets, label = targets, begunAt, impact, recovery } = fault;
   const cells = columns.map((column) => {
     const text = impactCell(column, fault);
     const isBad = impact !== undefined && column.isBad?.(impact) === true;
@@ -121,7 +124,8 @@ function row(fault: FaultReport, columns: readonly ImpactColumn[], run: RunRepor
       from ${formatElapsed(begunAt)}
       <div class="sub">${describeLength(fault, run)}</div>
     </td>
-    <td data-label="Served in that time">${availability(fault)}</td>
+    <td data-label="Served">${availability(fault)}</td>
+    <td data-label="Recovery">${recovery === null ? '–' : formatElapsed(recovery)}</td>
     ${cells}
   </tr>`;
 }
@@ -130,17 +134,18 @@ function row(fault: FaultReport, columns: readonly ImpactColumn[], run: RunRepor
  * Renders how many reads and writes succeeded during a fault. An operation that blocked until the fault healed does not
  * count as a success.
  */
-function availability({ impact, served: confirmed }: FaultReport): Content {
-  const served = impact?.served ?? confirmed;
+function availability({ confirmed, served }: FaultReport): Content {
+  if (confirmed === null) return html`<div class="sub">The fault was not confirmed.</div>`;
   const lines = [
     { ...served.reads, what: 'reads' },
     { ...served.writes, what: 'writes' },
   ].filter(({ all }) => all > 0);
-  if (lines.length === 0) return html`<div class="sub">No operations completed.</div>`;
-  return lines.map(
-    ({ ok, all, what }) =>
-      html`<div class="served">${meter(ok, all)} ${formatCount(ok)} of ${formatCount(all)} ${what}</div>`,
-  );
+  const end = confirmed.to === null ? 'the end' : formatElapsed(confirmed.to);
+  return html`${lines.map(
+      ({ ok, all, what }) =>
+        html`<div class="served">${meter(ok, all)} ${formatCount(ok)} of ${formatCount(all)} ${what}</div>`,
+    )}
+    <div class="sub">${lines.length === 0 && 'no operation '}from ${formatElapsed(confirmed.from)} to ${end}</div>`;
 }
 
 const confirmation = ({ held, text }: FaultReport['proof']): Markup =>

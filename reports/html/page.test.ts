@@ -161,10 +161,10 @@ describe('the faults', () => {
     expect(sections(root)).toContain('faults');
     expect(named(root, 'tr').map(textOf)).toMatchInlineSnapshot(`
       [
-        "Fault When Served in that time New leader Write outage Lost writes",
-        "partition n1 (primary) n2 | n3 n4 n5 from 18.1 s for 10 s 1,223 of 1,225 reads 310 of 364 writes n3 ≥ 2 s 4",
-        "kill n2 n5 from 33.1 s for 5.01 s 604 of 606 reads 98 of 224 writes – – –",
-        "pause n3 (primary) from 43.1 s for 10 s 1,380 of 1,384 reads 0 of 51 writes – – –",
+        "Fault When Served Recovery New leader Write outage Lost writes",
+        "partition n1 (primary) n2 | n3 n4 n5 from 18.1 s for 10 s 1,223 of 1,225 reads 310 of 364 writes from 18.1 s to 28.1 s 12.4 ms n3 ≥ 2 s 4",
+        "kill n2 n5 from 33.1 s for 5.01 s 604 of 606 reads 98 of 224 writes from 33.1 s to 38.1 s – – – –",
+        "pause n3 (primary) from 43.1 s for 10 s 1,380 of 1,384 reads 0 of 51 writes from 43.1 s to 53.2 s 1.2 s – – –",
       ]
     `);
   });

@@ -38,7 +38,7 @@ export function page(run: RunReport, history: readonly HistoryEvent[]): string {
     breadcrumb: `${system} · ${plan.workload}`,
     main: html`${verdictSection(run, history)} ${commandStepsSection(run)} ${requestSection(run)} ${ringSection(run)}
     ${getMessageNotes(run).map((note) => html`<p class="sub">${note}</p>`)} ${stacksSection(run)}
-    ${messagesSection(run, history)} ${faultsSection(run)} ${incidentsSection(run, history)} ${runSection(run)}
+    ${messagesSection(run, history)} ${faultsSection(run)} ${incidentsSection(run, history)} ${runSection(run, history)}
     ${run.requestTrace === undefined && plotsSection(run, all)} ${operationsSection(run, history, all)}`,
     footer: html`This page is self-contained and works offline.
       <span

@@ -42,7 +42,7 @@ export function plotsSection(run: RunReport, all: RunOperations): Markup | false
         aria-label="Plots. Use the arrow keys to pan, plus and minus to zoom, and Escape to reset."
       >
         ${figure('latency', 'Latency', latencyCaption(plotted))}
-        ${figure('quantiles', 'Latency quantiles of successful operations', quantilesCaption(plotted))}
+        ${figure('quantiles', 'Latency quantiles of successful operations', quantilesCaption(plotted, run))}
         ${figure('rate', 'Throughput and availability', rateCaption(run))}
         <span class="cross" data-cross hidden></span><span class="ring" data-ring hidden></span
         ><span class="selection" data-selection hidden></span>

@@ -1,6 +1,6 @@
 /** The section on the run as a whole: its command, claims and figures, with the longer lists folded. */
 import { qualifyHolding } from '../../src/report/checks.ts';
-import { printable } from 'knossos-ts';
+import { type HistoryEvent, printable } from 'knossos-ts';
 import { formatTime } from '../../src/core/time-format.ts';
 import { capitalize, pluralize } from '../../src/core/format.ts';
 import type { ModelReport, RunReport } from '../../src/report/run-report.ts';
@@ -22,7 +22,7 @@ import { isInFolder } from './paths.ts';
 import { propertiesFold } from './properties.ts';
 import { shrinkageNote } from './shrinkage.ts';
 
-export function runSection(run: RunReport): Markup {
+export function runSection(run: RunReport, history: readonly HistoryEvent[]): Markup {
   const violation = findFirstViolation(run);
   // The top of the page shows either a violation with its hint, or the reasons for the verdict.
   const reasons = violation === undefined ? [] : getReasons(run);
@@ -38,7 +38,7 @@ export function runSection(run: RunReport): Markup {
     ${figureList('Figures of the workload', run.workloadFigures?.lines.map(capitalize))}
     ${figureList('Figures of the system', run.figures?.map(capitalize))} ${clusterContext(run)}
     <div class="card folds">
-      ${fold('Figures', `${countCalls(run)}, seed ${run.plan.seed}, ${formatDate(run.startedAt)}`, facts(run))}
+      ${fold('Figures', `${countCalls(run)}, seed ${run.plan.seed}, ${formatDate(run.startedAt)}`, facts(run, history))}
       ${warningsFold(warnings)} ${faultsFolds(run)} ${versionsFold(run)} ${modelsFold(run)} ${coverageFold(run)}
       ${propertiesFold(run)} ${errorsFold(run)} ${filesFold(run.files.slice(0, maxFiles))}
     </div>

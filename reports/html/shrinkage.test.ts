@@ -10,7 +10,7 @@ const note = (change: Partial<Shrinkage>): string =>
 
 test('states the sizes and the needed disturbances, links to the original run, and says if shrinking stopped early', () => {
   expect(note({ isComplete: false })).toMatchInlineSnapshot(
-    `"<div class="shrinkage" data-shrinkage> <p> Shrunk to <b>1 fault, 2 network or clock events, 3 operations, 2 clients, 3 nodes, 1.20 s</b> from <a href="../../raft-register-partition/20261120T134501.000Z/index.html" data-in-results="raft-register-partition/20261120T134501.000Z/index.html" data-run-name="raft-register-partition+kill+pause/20261120T134502.123Z">the original run</a> (70 faults, 31 network or clock events, 270 operations, 10 clients, 5 nodes, 20.0 s). Shrinking is incomplete, so a smaller run may exist. </p> <details> <summary>The failure needs 2 network or clock events</summary> <ul> <li>n3&#39;s wall clock is 40.0 ms behind</li><li>the append from n2 to n3 at 0.7030 s is lost</li> </ul> </details> </div>"`,
+    `"<div class="shrinkage" data-shrinkage> <p> Shrunk to <b>1 fault, 2 network or clock events, 3 operations, 2 clients, 3 nodes</b> from <a href="../../raft-register-partition/20261120T134501.000Z/index.html" data-in-results="raft-register-partition/20261120T134501.000Z/index.html" data-run-name="raft-register-partition+kill+pause/20261120T134502.123Z">the original run</a> (70 faults, 31 network or clock events, 270 operations, 10 clients, 5 nodes). That leaves out 9,784 operations of the final checks. Shrinking is incomplete, so a smaller run may exist. </p> <details> <summary>The failure needs 2 network or clock events</summary> <ul> <li>n3&#39;s wall clock is 40.0 ms behind</li><li>the append from n2 to n3 at 0.7030 s is lost</li> </ul> </details> </div>"`,
   );
 });
 

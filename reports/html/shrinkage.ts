@@ -13,7 +13,7 @@ import { linkInResults } from './results-link.ts';
 
 const maxDisturbances = 30;
 
-export function shrinkageNote({ name, plan, shrunk }: RunReport): Content {
+export function shrinkageNote({ name, plan, shrunk, counts }: RunReport): Content {
   if (shrunk === undefined) return null;
   const { from, isComplete, neededDisturbances } = shrunk;
   const [before, after] = formatSizes(shrunk);
@@ -22,10 +22,12 @@ export function shrinkageNote({ name, plan, shrunk }: RunReport): Content {
       ? html`<a ${linkInResults(name, `${from}/index.html`)}>the original run</a>`
       : 'the original run';
   const needed = neededDisturbances.slice(0, maxDisturbances).map((one) => describeDisturbance(one, plan.nodes));
+  const added = shrunk.after.unit === undefined ? counts.operations - shrunk.after.operations : 0;
   const left = neededDisturbances.length - needed.length;
   return html`<div class="shrinkage" data-shrinkage>
     <p>
       ${shrunkTo(shrunk)} <b>${after}</b> from ${original} (${before}).${describeAnomalyChange(shrunk)}
+      ${added > 0 && `That leaves out ${pluralize(added, 'operation')} of the final checks.`}
       ${!isComplete && 'Shrinking is incomplete, so a smaller run may exist.'}
     </p>
     ${

@@ -23,18 +23,17 @@ test('latency: the median per operation type, and the number of indeterminate op
   expect(latencyCaption(nothing)).toBe('No operation succeeded.');
 });
 
-test('quantiles: compares periods with and without faults', () => {
-  expect(quantilesCaption(plotted(operations, { faults }))).toMatchInlineSnapshot(
-    `"p99 latency: 10.0 ms without faults, 900 ms during faults."`,
+test('quantiles: compares the time without faults with the time in which they were confirmed', () => {
+  const confirmedFrom = (from: number) => ({ faults: [{ ...partition, confirmed: { from, to: 6e9 } }] });
+  expect(quantilesCaption(plotted(operations, { faults }), confirmedFrom(4.5e9))).toBe(
+    'p99 latency: 10.0 ms without faults, 900 ms during faults.',
   );
-  expect(quantilesCaption(plotted(operations))).toMatchInlineSnapshot(`"p99 latency: 900 ms."`);
-  expect(
-    quantilesCaption(plotted(operations, { faults: [{ ...faults[0]!, from: 0, to: null }] })),
-  ).toMatchInlineSnapshot(`"p99 latency: 900 ms. All successful operations ran during faults."`);
-  expect(quantilesCaption(nothing)).toBe('No operation succeeded.');
+  expect(quantilesCaption(plotted(operations, { faults }), confirmedFrom(5.5e9))).toBe('p99 latency: 900 ms.');
+  expect(quantilesCaption(plotted(operations), { faults: [] })).toBe('p99 latency: 900 ms.');
+  expect(quantilesCaption(nothing, { faults: [] })).toBe('No operation succeeded.');
 });
 
-test('rate: the worst kind of fault for writes, and the longest stall', () => {
+test('rate: the worst kind of fault for writes, and the longest outage', () => {
   const withWrites = (ok: number, all: number) => ({
     ...partition,
     served: { ...partition.served, writes: { ok, all } },
@@ -49,11 +48,11 @@ test('rate: the worst kind of fault for writes, and the longest stall', () => {
   expect(
     caption([withWrites(30, 40), { ...withWrites(60, 60), kind: 'kill' }, withWrites(1, 60)]),
   ).toMatchInlineSnapshot(
-    `"31.0% of writes succeeded during partitions. The longest stall lasted 3.10 s, starting at 5.90 s."`,
+    `"31.0% of writes succeeded during partitions. The longest outage of all operations lasted 3.1 s, starting at 5.9 s."`,
   );
-  const served = { reads: { ok: 0, all: 0 }, writes: { ok: 5, all: 50 }, waited: 0 };
+  const served = { reads: { ok: 0, all: 0 }, writes: { ok: 5, all: 50 } };
   expect(caption([{ ...withWrites(40, 40), served }])).toMatch(/^10.0 ?% of writes/);
-  expect(caption([withWrites(0, 3)])).toMatchInlineSnapshot(`"The longest stall lasted 3.10 s, starting at 5.90 s."`);
+  expect(caption([withWrites(0, 3)])).toMatchInlineSnapshot(`"The longest outage of all operations lasted 3.1 s, starting at 5.9 s."`);
   expect(caption([], 6e9)).toMatchInlineSnapshot(`"Clients never waited more than 100 ms for the next success."`);
   expect(caption([], 9e9, 0)).toBe('No operation succeeded.');
 });

@@ -1,7 +1,8 @@
 /** The captions that summarize each plot. */
-import { formatDuration, formatTime } from '../../src/core/time-format.ts';
+import { formatDuration, formatElapsed } from '../../src/core/time-format.ts';
 import { quantile } from '../../src/core/quantile.ts';
 import { formatPercent, pluralize } from '../../src/core/format.ts';
+import { addServed } from '../../src/report/figures.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
 import { type OperationColumns, outcomes } from '../operations/columns.ts';
 import { lowerBound } from '../operations/lower-bound.ts';
@@ -32,28 +33,29 @@ export function latencyCaption({ operations }: PlottedRun): string {
 }
 
 /**
- * Returns a caption such as `p99 latency: 5.00 ms without faults, 3.30 s during faults.` As in the plot, an operation
- * counts as during a fault if it was invoked during one.
+ * Returns a caption such as `p99 latency: 5.00 ms without faults, 3.30 s during faults.` An operation counts for the time
+ * at which it was invoked. One that was invoked while a fault was being injected or healed counts for neither.
  */
-export function quantilesCaption({ operations, faults }: PlottedRun): string {
-  const duringFaults = findDuringFaults(operations.invoked, faults);
-  const p99 = (wanted: boolean): string | null => {
-    const part = successes(operations, (at) => duringFaults[at] === Number(wanted));
+export function quantilesCaption({ operations, faults }: PlottedRun, run: Pick<RunReport, 'faults'>): string {
+  const confirmed = run.faults.flatMap(({ confirmed: span }) =>
+    span === null ? [] : { from: span.from / 1e9, to: span.to === null ? null : span.to / 1e9 },
+  );
+  const p99 = (spans: readonly Period[], isInside: boolean): string | null => {
+    const inside = findInside(operations.invoked, spans);
+    const part = successes(operations, (at) => inside[at] === Number(isInside));
     const time = quantile(part, 0.99);
     return time === null ? null : formatDuration(time * 1e9);
   };
-  const healthy = p99(false);
-  const faulty = p99(true);
-  if (healthy === null && faulty === null) return 'No operation succeeded.';
-  if (faulty === null) return `p99 latency: ${healthy}.`;
-  return healthy === null
-    ? `p99 latency: ${faulty}. All successful operations ran during faults.`
-    : `p99 latency: ${healthy} without faults, ${faulty} during faults.`;
+  const healthy = p99([...faults, ...confirmed], false);
+  const faulty = p99(confirmed, true);
+  if (healthy !== null && faulty !== null) return `p99 latency: ${healthy} without faults, ${faulty} during faults.`;
+  const overall = p99([], false);
+  return overall === null ? 'No operation succeeded.' : `p99 latency: ${overall}.`;
 }
 
 /**
- * Returns a caption such as `31.0% of writes succeeded during partitions. The longest stall lasted 3.40 s, starting at
- * 5.51 s.`
+ * Returns a caption such as `31.0% of writes succeeded during partitions. The longest outage of all operations
+ * lasted 3.4 s, starting at 5.51 s.`
  */
 export function rateCaption({ counts, faults, outages }: Pick<RunReport, 'counts' | 'faults' | 'outages'>): string {
   if (counts.ok === 0) return 'No operation succeeded.';
@@ -61,15 +63,15 @@ export function rateCaption({ counts, faults, outages }: Pick<RunReport, 'counts
   const writesText = worst === null ? '' : `${formatPercent(worst.ok, worst.all)} of writes succeeded ${worst.when}. `;
   if (outages?.all === undefined) return writesText.trim();
   const { from, to } = outages.all;
-  const length = formatDuration(to - from);
-  const [where, whose] = outages.byGroup === undefined ? ['', ''] : [' in some group', ' of all groups at once'];
-  return to - from < minStall
+  const length = formatElapsed(to - from);
+  const [where, whose] = outages.byGroup === undefined ? ['', ''] : [' in some group', ' in all groups at once'];
+  return to - from < minOutage
     ? `${writesText}Clients never waited more than ${length} for the next success${where}.`
-    : `${writesText}The longest stall${whose} lasted ${length}, starting at ${formatTime(from)}.`;
+    : `${writesText}The longest outage of all operations${whose} lasted ${length}, starting at ${formatElapsed(from)}.`;
 }
 
-/** A period without a successful operation counts as a stall if it lasts at least this many nanoseconds. */
-const minStall = 2e8;
+/** A period without a successful operation is called an outage if it lasts at least this many nanoseconds. */
+const minOutage = 2e8;
 
 const plurals: { readonly [f: string]: string | undefined } = { read: 'reads', write: 'writes' };
 const plural = (f: string): string => plurals[f] ?? `${f} operations`;
@@ -96,10 +98,12 @@ function sortedValues(
   return wanted;
 }
 
-/** Returns an array with 1 for each of `times` at which a fault was active, and 0 otherwise. `times` must be sorted. */
-function findDuringFaults(times: Float64Array, faults: readonly FaultSpan[]): Uint8Array {
+type Period = Pick<FaultSpan, 'from' | 'to'>;
+
+/** Returns an array with 1 for each of `times` that lies in one of the periods, and 0 otherwise. `times` must be sorted. */
+function findInside(times: Float64Array, periods: readonly Period[]): Uint8Array {
   const found = new Uint8Array(times.length);
-  for (const { from, to } of faults) found.fill(1, lowerBound(times, from), lowerBound(times, to ?? Infinity));
+  for (const { from, to } of periods) found.fill(1, lowerBound(times, from), lowerBound(times, to ?? Infinity));
   return found;
 }
 
@@ -127,11 +131,8 @@ interface Worst {
 /** Returns the kind of fault with the lowest success rate for writes, from the figures in the table of faults. */
 function worstKind(faults: readonly FaultReport[]): Worst | null {
   const kinds = [...new Set(faults.map(({ kind }) => kind))].map((kind): Worst => {
-    const writes = faults
-      .filter((fault) => fault.kind === kind)
-      .map(({ impact, served }) => (impact?.served ?? served).writes);
-    const sum = (of: 'ok' | 'all'): number => writes.reduce((total, one) => total + one[of], 0);
-    return { when: faultPhrases[kind] ?? `during ${kind} faults`, ok: sum('ok'), all: sum('all') };
+    const writes = faults.filter((fault) => fault.kind === kind).map(({ served }) => served.writes);
+    return { when: faultPhrases[kind] ?? `during ${kind} faults`, ...addServed(writes) };
   });
   const known = kinds.filter(({ all }) => all >= minWrites);
   return known.toSorted((one, other) => one.ok / one.all - other.ok / other.all)[0] ?? null;

@@ -41,7 +41,7 @@ export function* plotFiles(report: RunReport, history: readonly HistoryEvent[]):
   yield {
     path: 'latency-quantiles.png',
     summary: 'latency quantiles',
-    content: draw(quantilesPlot(run, view), 'Latency quantiles', quantilesCaption(run)),
+    content: draw(quantilesPlot(run, view), 'Latency quantiles', quantilesCaption(run, report)),
   };
   yield {
     path: 'rate.png',

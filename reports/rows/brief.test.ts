@@ -22,7 +22,7 @@ test('a row with a shrunk run describes that run, and keeps the command of its s
   expect(briefText(rowOf({ ...found, folder: 'a/1', shrunk: shrunkOf('a/2') }), 'store')).toMatchInlineSnapshot(`
     "✗ raft × partition   failed
       Process 1 read null from key k1. The failure needs a kill of n1.
-      shrunk to: 1 fault, 2 operations, 2 clients, 3 nodes, 1.50 s
+      shrunk to: 1 fault, 2 operations, 2 clients, 3 nodes
       repeat: ./bin/harness test --system raft --nemesis partition --env sim --seed 1
       report: store/a/2/index.html"
   `);

@@ -1,6 +1,6 @@
 /** Describes how a run differs from earlier runs of its plan. */
 import { printable } from 'knossos-ts';
-import { formatDuration } from '../../src/core/time-format.ts';
+import { formatElapsed } from '../../src/core/time-format.ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { Change, VerdictChange } from '../../src/report/changes.ts';
 import type { Drift } from '../../src/report/drift.ts';
@@ -26,7 +26,7 @@ export function describeDrift({ figure, value, usual }: Drift): string {
 export const figureFormatters: { readonly [figure in Drift['figure']]: (value: number) => string } = {
   throughput: (rate) => `${rate >= 99.95 ? Math.round(rate) : rate.toFixed(1)}/s`,
   availability: (fraction) => formatPercent(fraction, 1),
-  recovery: formatDuration,
+  recovery: formatElapsed,
 };
 
 export function describeSurge({ name, now, before }: Surge): string {

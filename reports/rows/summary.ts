@@ -1,6 +1,7 @@
 /** Summarizes a run as one row. */
 import { traitsOf } from '../../src/core/environment-traits.ts';
 import { formatDuration, formatTime } from '../../src/core/time-format.ts';
+import { describeCaveat } from '../../src/report/caveats.ts';
 import { computeFigures } from '../../src/report/figures.ts';
 import { type Evidence, type Incident, type RoleChange, rolesByGroup, nameRole } from '../../src/report/incident.ts';
 import { nameEntries } from '../../src/report/known-failures.ts';
@@ -41,6 +42,7 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
     brief: first === undefined ? labelOutcome(run) : labelIncident(first),
     sentence: sentence && serviceNamer(run)(sentence),
     ...(first?.cause === undefined ? {} : { cause: first.cause }),
+    ...(run.caveats && { notes: run.caveats.map(describeCaveat) }),
     ...(run.symptoms && { symptoms: run.symptoms }),
     failures: incidents.length,
     during: first === undefined ? null : describeCircumstances(first, run),

@@ -3,9 +3,10 @@
  * set, and a column per nemesis.
  */
 import { groupBy } from '../../src/core/group-by.ts';
-import { formatDuration, formatRunTime } from '../../src/core/time-format.ts';
-import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
+import { formatRunTime } from '../../src/core/time-format.ts';
+import { capitalize, formatCount, pluralize } from '../../src/core/format.ts';
 import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
+import { defineFigure, faultFigures, listMeasured } from '../rows/fault-figures.ts';
 import { mark, faultClass } from '../html/marks.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
 import { formatSentence } from '../rows/brief.ts';
@@ -28,6 +29,7 @@ export function results({ commands: all, isTruncated }: Listing, featured: Reado
   const days = groupBy(commands, ({ record }) => datePart(record.startedAt));
   return html`<section id="results" aria-labelledby="results-title">
     <h2 id="results-title">${featured.size === 0 ? 'Results' : 'Other results'}</h2>
+    <p class="sub" data-definitions>${faultFigures.map(defineFigure).join(' ')}</p>
     ${[...days].map(
       ([date, of]) =>
         html`<section class="day" data-group>
@@ -164,8 +166,7 @@ const runsTable = (commands: readonly ListedCommand[]): Markup =>
           <th scope="col">Verdict</th>
           <th scope="col">Run</th>
           <th scope="col">Operations</th>
-          <th scope="col">Availability</th>
-          <th scope="col">Recovery</th>
+          ${faultFigures.map(({ name }) => html`<th scope="col">${capitalize(name)}</th>`)}
           <th scope="col">Time</th>
         </tr>
       </thead>
@@ -185,7 +186,6 @@ export const otherRuns = ({ others: pages }: ListedRow): Content =>
 
 function runRow(one: ListedRow): Markup {
   const { row, tone, verdict, change } = one;
-  const { operations, served, recovery } = row.figures;
   return html`<tr ${filterAttributes(one)}>
     <td class="${tone}"><span class="verdict-word">${mark(tone)}${verdict}</span></td>
     <td>
@@ -193,9 +193,13 @@ function runRow(one: ListedRow): Markup {
       <small>${describeRun(row)} · ${row.brief}</small>
       ${explanation(one)} ${otherRuns(one)}
     </td>
-    <td data-label="Operations">${formatCount(operations)}</td>
-    <td data-label="Availability">${formatPercent(served.ok, served.all)}</td>
-    <td data-label="Recovery">${recovery === null ? '–' : formatDuration(recovery)}</td>
+    <td data-label="Operations">${formatCount(row.figures.operations)}</td>
+    ${faultFigures.map(({ name, format, details }) => {
+      const value = format(row.figures);
+      return html`<td data-label="${capitalize(name)}">
+        ${value ?? '–'}${(details?.(row.figures) ?? []).map((detail) => html`<small>${detail}</small>`)}
+      </td>`;
+    })}
     <td data-label="Time">${timePart(row.startedAt).replace(' UTC', '')}</td>
   </tr>`;
 }
@@ -248,17 +252,14 @@ function cell(nemesis: string, found: readonly ListedRow[]): Markup {
 
 function gridResult(one: ListedRow): Markup {
   const { row, tone, page } = one;
-  const { served, recovery } = row.figures;
-  const figures = [
-    ...(served.all === 0 ? [] : [`availability ${formatPercent(served.ok, served.all)}`]),
-    ...(recovery === null ? [] : [`recovery ${formatDuration(recovery)}`]),
-  ];
+  const figures = listMeasured(row.figures).flatMap(({ name, value, details }) => [`${name} ${value}`, ...details]);
   return html`<div class="result ${tone}" ${filterAttributes(one)}>
     <p>
       ${mark(tone)}<span
         >${page === null ? row.brief : html`<a href="${page}">${row.brief}</a>`} ${changeBadge(one.change)}</span
       >
     </p>
+    ${row.notes !== undefined && html`<small><b>${pluralize(row.notes.length, 'warning')} below</b></small>`}
     ${row.bug !== null && html`<small>bug ${row.bug}</small>`}
     <small>${figures.map((figure) => html`<span>${figure}</span> `)}</small>
   </div>`;

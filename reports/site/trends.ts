@@ -48,7 +48,7 @@ const table = (lines: readonly (readonly ListedRow[])[]): Markup =>
         <th scope="col">Test</th>
         <th scope="col">Verdicts</th>
         <th scope="col">Throughput</th>
-        <th scope="col">Availability during faults</th>
+        <th scope="col">Availability</th>
         <th scope="col">Recovery</th>
       </tr>
     </thead>
@@ -70,7 +70,7 @@ function trend(line: readonly ListedRow[]): Content {
 
 const labels: { readonly [name in FigureName]: string } = {
   throughput: 'Throughput',
-  availability: 'Availability during faults',
+  availability: 'Availability',
   recovery: 'Recovery',
 };
 

@@ -14,11 +14,11 @@ export const partition: FaultReport = {
   ],
   begunAt: 18.062e9,
   endedAt: 28.096e9,
+  confirmed: { from: 18.062e9, to: 28.096e9 },
   proof: { held: true, text: '12 of 12 cut links dropped the probe, 8 of 8 kept links passed it' },
   healed: { held: true, text: 'all 20 links pass' },
-  during: { ok: 1533, fail: 39, info: 8 },
-  served: { reads: { ok: 1223, all: 1225 }, writes: { ok: 310, all: 364 }, waited: 48.2e9 },
-  writes: { ok: 310, all: 355, againAfter: 12_400_000 },
+  served: { reads: { ok: 1223, all: 1225 }, writes: { ok: 310, all: 364 } },
+  recovery: 12_400_000,
 };
 
 export const kill: FaultReport = {
@@ -30,11 +30,11 @@ export const kill: FaultReport = {
   nodes: ['n2', 'n5'],
   begunAt: 33.12e9,
   endedAt: 38.13e9,
+  confirmed: { from: 33.12e9, to: 38.13e9 },
   proof: { held: true, text: 'n2 and n5 left the process table; their sockets refuse' },
   healed: { held: true, text: 'both answer since 38.46 s' },
-  during: { ok: 702, fail: 118, info: 6 },
-  served: { reads: { ok: 604, all: 606 }, writes: { ok: 98, all: 224 }, waited: 31.9e9 },
-  writes: { ok: 98, all: 220, againAfter: null },
+  served: { reads: { ok: 604, all: 606 }, writes: { ok: 98, all: 224 } },
+  recovery: null,
 };
 
 export const pause: FaultReport = {
@@ -47,11 +47,11 @@ export const pause: FaultReport = {
   nodes: ['n3'],
   begunAt: 43.14e9,
   endedAt: 53.17e9,
+  confirmed: { from: 43.14e9, to: 53.17e9 },
   proof: { held: true, text: 'n3 is stopped and answers no probe' },
   healed: { held: true, text: 'n3 answers since 53.19 s' },
-  during: { ok: 1380, fail: 20, info: 31 },
-  served: { reads: { ok: 1380, all: 1384 }, writes: { ok: 0, all: 51 }, waited: 12.5e9 },
-  writes: { ok: 0, all: 51, againAfter: 1_204_000_000 },
+  served: { reads: { ok: 1380, all: 1384 }, writes: { ok: 0, all: 51 } },
+  recovery: 1_204_000_000,
 };
 
 export const servedFaults: readonly FaultReport[] = [partition, kill, pause];

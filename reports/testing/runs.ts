@@ -60,6 +60,7 @@ const base: RunReport = {
   },
   models: [linearizable],
   counts: { operations: 9787, ok: 8182, fail: 1547, info: 58, okDuringFaults: 3615 },
+  served: { reads: { ok: 3207, all: 3215 }, writes: { ok: 408, all: 639 } },
   functions: [
     { f: 'read', operations: 4893, ok: 4410, fail: 483, info: 0 },
     { f: 'write', operations: 2936, ok: 2360, fail: 540, info: 36 },
@@ -219,6 +220,7 @@ export const faultFree = (): Fixture => ({
     ...base,
     plan: { ...base.plan, nemeses: [], bug: null },
     counts: { ...base.counts, okDuringFaults: 0 },
+    served: { reads: { ok: 0, all: 0 }, writes: { ok: 0, all: 0 } },
     faults: [],
     leaderChanges: null,
     trace: { events: 1_204_511, hash: '9f2c61d04be7a3180c55d6e2' },

@@ -192,6 +192,8 @@ export interface RunReport {
    */
   readonly availability?: AvailabilityReport;
   readonly counts: Counts;
+  /** The total of `FaultReport.served`, in which an operation counts once even if faults overlap. */
+  readonly served: ServedOperations;
   readonly functions: readonly FunctionReport[];
   /** The errors of failed and indeterminate operations, most frequent first. */
   readonly operationErrors: readonly OperationErrorReport[];
@@ -214,7 +216,10 @@ export interface Losses {
   readonly byGroup?: readonly { readonly group: string; readonly count: number }[];
 }
 
-/** A period in which no operation succeeded, and one in which no write did. A rejected cas counts as a read. */
+/**
+ * A period in which no operation succeeded, and one in which no write did. A rejected cas counts as a successful write,
+ * but does not interrupt a series of failed writes.
+ */
 export interface Outages {
   readonly all?: Outage;
   readonly writes?: Outage;
@@ -458,10 +463,7 @@ export interface Counts {
   readonly ok: number;
   readonly fail: number;
   readonly info: number;
-  /**
-   * Operations that returned ok while a fault was active. These are the operations in `FaultImpact.served`, but each
-   * counts once, even if faults overlap.
-   */
+  /** The reads and writes that `RunReport.served` counts as `ok`. */
   readonly okDuringFaults: number;
   /** The `ok` operations that are commands which the store has rejected. Missing if there are none. */
   readonly rejected?: number;
@@ -521,6 +523,11 @@ export interface FaultReport {
   /** Nanoseconds since the start of the run. `endedAt` is null if the fault was still active when the run ended. */
   readonly begunAt: number;
   readonly endedAt: number | null;
+  /**
+   * The time in which the fault was certainly in effect, which is what every figure means by "during a fault": from its
+   * confirmation until the request to heal it, or else until the end of the run. Null if it was not confirmed.
+   */
+  readonly confirmed: { readonly from: number; readonly to: number | null } | null;
   /** Whether a probe confirmed the fault, and what the probe observed. */
   readonly proof: { readonly held: boolean; readonly text: string };
   readonly healed: { readonly held: boolean; readonly text: string };
@@ -536,21 +543,10 @@ export interface FaultReport {
    * checked.
    */
   readonly impact?: FaultImpact;
-  /** The operations invoked while the fault was active, by outcome. */
-  readonly during: { readonly ok: number; readonly fail: number; readonly info: number };
-  /**
-   * The operations in progress between the confirmation of the fault and the request to heal it. `waited` is the total
-   * time that clients waited for responses in that period, in nanoseconds.
-   */
-  readonly served: { readonly reads: Served; readonly writes: Served; readonly waited: number };
-  /** Writes are counted separately, because in many systems they need more nodes than reads. */
-  readonly writes: {
-    /** The number of writes that succeeded between the confirmation of the fault and the request to heal it. */
-    readonly ok: number;
-    readonly all: number;
-    /** Nanoseconds from healing until the first write succeeded; null if none did. */
-    readonly againAfter: number | null;
-  };
+  /** The operations in the time `confirmed`. */
+  readonly served: ServedOperations;
+  /** Nanoseconds from `endedAt` until the next write of a value was acknowledged; null if none was. */
+  readonly recovery: number | null;
 }
 
 /**
@@ -561,11 +557,6 @@ export interface FaultReport {
 export interface FaultImpact {
   /** The end of the measured period, or null for the end of the run. */
   readonly until?: number | null;
-  /**
-   * The operations from the request for the fault until it stopped affecting its last node. `FaultReport.served` covers
-   * only the time in which the fault was confirmed.
-   */
-  readonly served?: { readonly reads: Served; readonly writes: Served };
   /**
    * The replication groups whose calls count for `writeGap`, `lostWrites` and `staleReads`. They are the groups that the
    * fault hit, or all groups if it hit a node that holds no keys. Missing if `RunOutages.byGroup` is.
@@ -589,13 +580,22 @@ export interface FaultImpact {
 }
 
 /**
- * Counts operations during a fault. `ok` counts those that succeeded. `all` also includes those that failed, timed out
- * or were blocked until the fault healed. Operations that merely happened to be in flight when it healed are not
- * counted.
+ * Counts operations during a fault. `ok` counts those that started and succeeded in that time. `all` also includes those
+ * that failed, timed out or were blocked until the fault healed. Operations that merely happened to be in flight at its
+ * start or end are not counted.
  */
 export interface Served {
   readonly ok: number;
   readonly all: number;
+}
+
+/**
+ * Writes are counted separately, because in many systems they need more nodes than reads. A write is any operation that
+ * asks to change data, including a cas that is rejected.
+ */
+export interface ServedOperations {
+  readonly reads: Served;
+  readonly writes: Served;
 }
 
 export interface FindingReport {

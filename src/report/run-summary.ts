@@ -5,7 +5,7 @@
 import type { Property } from '../core/observed/assertions.ts';
 import type { FailureSymptom } from './failure-symptom.ts';
 import type { KnownFailures } from './known-failures.ts';
-import type { RunOutcome } from './run-report.ts';
+import type { RunOutcome, Served } from './run-report.ts';
 import type { Shrinkage } from './shrinkage.ts';
 
 export interface RunSummary {
@@ -45,7 +45,10 @@ export interface RunSummary {
   readonly sentence: string | null;
   /** A sentence that names the faults and disturbances required to reproduce the failure. Set only for a shrunk run. */
   readonly cause?: string | undefined;
-  /** For a batch that passed: its inconclusive seeds, excused events and incomplete checks, with one entry per kind. */
+  /**
+   * What weakens a pass: the caveats of a run, or the inconclusive seeds, excused events and incomplete checks of a batch,
+   * with one entry per kind.
+   */
   readonly notes?: readonly string[] | undefined;
   /** The symptoms of the failures that made the exit code 1, before shrinking. Missing if they are unknown. */
   readonly symptoms?: readonly FailureSymptom[] | undefined;
@@ -99,7 +102,14 @@ export interface Figures {
   /** How long the clients were active, in seconds on the run's clock. */
   readonly worked: number;
   /** The number of operations during faults, and how many of them succeeded. */
-  readonly served: { readonly ok: number; readonly all: number };
+  readonly served: Served;
+  /** The writes among `served`. Missing if there are none. */
+  readonly servedWrites?: Served;
+  /**
+   * The longest outage of writes, in the cluster or in one of its groups, in nanoseconds. Missing if there was no fault,
+   * or if outages were not measured, as in a search.
+   */
+  readonly writeOutage?: number;
   /**
    * The longest time from the healing of a fault to the next successful write, in nanoseconds. Null if no write
    * followed a fault.

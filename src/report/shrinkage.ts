@@ -10,6 +10,7 @@ export interface Shrinkage {
    * different causes.
    */
   readonly trace?: string;
+  /** The size of the original run. It counts the faults after the failure too, as the report of that run does. */
   readonly before: RunSize;
   readonly after: RunSize;
   /** The names of the anomaly in the original run and in this one. Set only if they differ. */

@@ -108,8 +108,10 @@ const changes: readonly (readonly [title: string, expected: RegExp, change: Chan
   ],
   [
     'a row counts only a part of its time',
-    /^fault rows: .* served reads/,
-    changeImpact({ served: { reads: { ok: 0, all: 8 }, writes: { ok: 0, all: 2 } } }),
+    /^confirmed time: the served reads/,
+    ({ faults }) => ({
+      faults: faults.map((one) => ({ ...one, served: { ...one.served, reads: { ok: 0, all: 8 } } })),
+    }),
   ],
   [
     'a write gap is too long',
@@ -158,13 +160,18 @@ const changes: readonly (readonly [title: string, expected: RegExp, change: Chan
   ],
   [
     'a fault has calls from outside its time',
-    /^confirmed time: during.ok/,
-    ({ faults }) => ({ faults: faults.map((one) => ({ ...one, during: { ...one.during, ok: one.during.ok + 9 } })) }),
+    /^confirmed time: the served writes/,
+    ({ faults }) => ({
+      faults: faults.map((one) => ({
+        ...one,
+        served: { ...one.served, writes: { ok: one.served.writes.ok + 9, all: 9999 } },
+      })),
+    }),
   ],
   [
     'a recovery is too fast',
     /^confirmed time: the recovery time/,
-    ({ faults }) => ({ faults: faults.map((one) => ({ ...one, writes: { ...one.writes, againAfter: 1 } })) }),
+    ({ faults }) => ({ faults: faults.map((one) => ({ ...one, recovery: 1 })) }),
   ],
   ['a leader change is missing', /^run figures: leaderChanges/, () => ({ leaderChanges: 0 })],
   [

@@ -193,32 +193,11 @@ function* checkCounts({ report, calls, faults }: Facts): Found {
     }
 }
 
-/** The figures in a fault's row cover the time that the row shows. */
+/** The write outage in a fault's row agrees with the history, and with the outages of the whole run. */
 function* checkFaultRows(facts: Facts): Found {
-  const { report, calls } = facts;
+  const { report } = facts;
   const groups = divideByGroup(facts);
-  for (const { id, begunAt: from, endedAt, impact, served: confirmed } of listFaultRows(report)) {
-    const shown = { from, to: endedAt ?? Infinity };
-    const served = impact?.served ?? confirmed;
-    if (served === undefined) continue;
-    const name = `in the row of fault ${id} (${period(shown)}), the number of`;
-    const contained = calls.filter((call) => isWithin(call, shown));
-    const touching = calls.filter((call) => call.from <= shown.to && call.to >= from);
-    const completed = touching.filter((call) => call.type === 'ok' && call.to <= shown.to);
-    const { reads, writes } = served;
-    yield* expectRange(`${name} operations`, reads.all + writes.all, contained.length, touching.length);
-    for (const [kind, { ok }, expected] of [['reads', reads, false] as const, ['writes', writes, true] as const]) {
-      // A transaction that aborted may count as either.
-      const answers = (call: Call) => [isWrite(call), asksForWrite(call)];
-      const min = countIn(contained, (call) => call.type === 'ok' && answers(call).every((one) => one === expected));
-      const max = countIn(completed, (call) => answers(call).some((one) => one !== !expected));
-      yield* expectRange(`${name} served ${kind}`, ok, min, max);
-    }
-    const outage = report.outages?.writes ?? { from, to: from };
-    const outside = completed.filter(({ to }) => to <= outage.from || to >= outage.to);
-    const possible = countIn(outside, (call) => asksForWrite(call) !== false);
-    if (writes.ok > possible && possible < countIn(completed, (call) => asksForWrite(call) !== false))
-      yield `${name} served writes includes some during the write outage ${period(outage)}`;
+  for (const { id, begunAt: from, impact } of report.faults) {
     if (!impact?.writeGap) continue;
     const measured = { from, to: impact.until ?? facts.history.at(-1)?.time ?? from };
     const gaps = (impact.groups?.map((group) => groups.get(group) ?? facts) ?? [facts]).flatMap((own) =>
@@ -330,10 +309,13 @@ function* checkMajority(facts: Facts, name: string, { from, group, majority, maj
     yield `${name} lost its majority outside the time of fault ${loss.fault}`;
 }
 
+/** A rejected write ends an outage too, unless writes keep failing. */
+const mayEnd = (call: Call, counts: typeof isWrite): boolean => counts(call) !== false || asksForWrite(call) === true;
+
 function* checkOutage(facts: Facts, name: string, outage: Outage, counts: typeof isWrite): Found {
   yield* checkMajority(facts, name, outage);
   const certain = facts.successes.filter((call) => counts(call) === true);
-  const possible = facts.successes.filter((call) => counts(call) !== false);
+  const possible = facts.successes.filter((call) => mayEnd(call, counts));
   const inside = certain.find(({ to }) => to > outage.from && to < outage.to);
   if (inside) yield `${name} lasts ${period(outage)}, but ${describe(inside)} succeeded`;
   const isLater = ({ to }: Call): boolean => to >= outage.to && to > outage.from;
@@ -355,8 +337,8 @@ const maxIdleTime = 0.5e9;
 
 /** No period of the main phase in which the clients kept calling without success is longer than `outage`. */
 function* checkLongest(facts: Facts, name: string, outage: Interval, counts: typeof isWrite): Found {
-  const possible = facts.successes.filter((call) => counts(call) !== false);
-  const attempts = facts.calls.filter((call) => counts(call) === true);
+  const possible = facts.successes.filter((call) => mayEnd(call, counts));
+  const attempts = facts.calls.filter((call) => counts(call) === true || asksForWrite(call) === true);
   const [start, end] = facts.marks.filter(({ mark }) => mark.mark === 'phase');
   const main = { from: start?.at ?? 0, to: end?.at ?? facts.history.at(-1)?.time ?? 0 };
   const length = outage.to - outage.from;

@@ -2,7 +2,6 @@
  * Computes the statistics of a report a second time, as simply as possible: those in its data, and those that only its
  * plots and their captions show.
  */
-import { listFaultRows } from '../../reports/fault-impact.ts';
 import { displayOutcome } from '../../reports/html/client/operations/details.ts';
 import { withObservedEnds } from '../../reports/incidents.ts';
 import { runOperations } from '../../reports/operations/run-operations.ts';
@@ -11,13 +10,16 @@ import { plottedRun } from '../../reports/plots/plotted-run.ts';
 import { quantiles, quantilesIn, ratesIn } from '../../reports/plots/summary.ts';
 import { summarizeRun } from '../../reports/rows/summary.ts';
 import { formatPercent } from '../../src/core/format.ts';
-import { formatDuration, formatTime } from '../../src/core/time-format.ts';
+import { formatDuration, formatElapsed, formatTime } from '../../src/core/time-format.ts';
 import type { Interval } from '../../src/report/incident.ts';
 import type { FaultReport } from '../../src/report/run-report.ts';
 import { type Found, countIn, expectRange, isWithin, overlaps, sum } from './comparisons.ts';
 import { type Call, type Facts, asksForWrite, isWrite } from './recorded-facts.ts';
 
 const spanOf = ({ begunAt, endedAt }: FaultReport): Interval => ({ from: begunAt, to: endedAt ?? Infinity });
+
+const confirmedTime = ({ confirmed }: FaultReport): readonly Interval[] =>
+  confirmed === null ? [] : [{ from: confirmed.from, to: confirmed.to ?? Infinity }];
 
 const rejectionOf = ({ f, type, output }: Call): string | undefined =>
   f === 'runCommand' && type === 'ok' ? (output as { readonly rejected?: string }).rejected : undefined;
@@ -36,45 +38,49 @@ function* expectPhrase(caption: string, phrase: string): Found {
 
 /** The run has one count of the operations that were served during faults, which the table of faults adds up to. */
 function* checkServed({ report, successes }: Facts): Found {
-  const rows = listFaultRows(report);
-  const spans = rows.map(spanOf);
+  const spans = report.faults.flatMap(confirmedTime);
   const { okDuringFaults } = report.counts;
-  const served = countIn(successes, ({ to }) => spans.some((span) => span.from < to && to < span.to));
-  yield* expectRange('counts.okDuringFaults', okDuringFaults, served);
-  const parts = rows.flatMap(({ impact }) => (impact?.served ? impact.served.reads.ok + impact.served.writes.ok : []));
+  const isDuring = (test: typeof isWithin) => (call: Call) => spans.some((span) => test(call, span));
+  const min = countIn(successes, isDuring(isInside));
+  yield* expectRange('counts.okDuringFaults', okDuringFaults, min, countIn(successes, isDuring(isWithin)));
+  yield* expectRange('the served operations in the index', summarizeRun(report).figures.served.ok, okDuringFaults);
   const isShared = spans.some((one) => spans.some((other) => one !== other && overlaps(one, other)));
-  if (parts.length === rows.length)
-    yield* expectRange("the sum of the table's rows", sum(parts), okDuringFaults, isShared ? Infinity : okDuringFaults);
+  for (const kind of ['reads', 'writes'] as const) {
+    const { ok, all } = report.served[kind];
+    const rows = report.faults.map(({ served }) => served[kind]);
+    yield* expectRange(`the served ${kind} of all rows`, sum(rows.map((row) => row.ok)), ok, isShared ? Infinity : ok);
+    yield* expectRange(`the ${kind} of all rows`, sum(rows.map((row) => row.all)), all, Infinity);
+  }
 }
 
-/** Checks the figures that cover only the time in which a fault was confirmed. The index of runs shows their totals. */
+/** Unlike `isWithin`, this leaves out a call at the very edge, whose order with the fault's mark the times do not show. */
+const isInside = (call: Interval, span: Interval): boolean => call.from > span.from && call.to < span.to;
+
+/** The counts in a fault's row cover the time in which the fault was confirmed. */
 function* checkConfirmedTime({ report, calls, successes, faults }: Facts): Found {
-  for (const { id, during, served, writes, endedAt, proof } of report.faults) {
+  for (const row of report.faults) {
+    const { id, served, recovery, endedAt } = row;
     const fault = faults.find((one) => one.id === id);
-    if (fault === undefined || !proof.held) continue;
-    const span = { from: fault.confirmedAt, to: fault.healingAt };
-    const inside = calls.filter(({ from }) => from > span.from && from < span.to);
-    const started = calls.filter(({ from }) => from >= span.from && from <= span.to);
-    for (const type of ['ok', 'fail', 'info'] as const) {
-      const has = (call: Call): boolean => call.type === type;
-      yield* expectRange(`during.${type} of fault ${id}`, during[type], countIn(inside, has), countIn(started, has));
+    const [span] = confirmedTime(row);
+    if (fault === undefined || span === undefined) continue;
+    yield* expectRange(`the confirmation of fault ${id}`, span.from, fault.confirmedAt);
+    yield* expectRange(`the healing of fault ${id}`, span.to, fault.healingAt);
+    for (const [kind, isOther] of [['reads', true] as const, ['writes', false] as const]) {
+      const possible = calls.filter(
+        (call) => asksForWrite(call) !== isOther && call.from <= span.to && call.to >= span.from,
+      );
+      const certain = possible.filter((call) => asksForWrite(call) !== undefined && isInside(call, span));
+      const max = countIn(possible, (call) => call.type === 'ok' && isWithin(call, span));
+      const min = countIn(certain, ({ type }) => type === 'ok');
+      yield* expectRange(`the served ${kind} of fault ${id}`, served[kind].ok, min, max);
+      yield* expectRange(`the ${kind} of fault ${id}`, served[kind].all, certain.length, possible.length);
     }
-    const wrote = (call: Call): boolean => call.type === 'ok' && isWrite(call) === true && isWithin(call, span);
-    const mayWrite = countIn(started, (call) => asksForWrite(call) !== false || call.f === 'cas');
-    yield* expectRange(`writes.ok of fault ${id}`, writes.ok, countIn(inside, wrote), writes.all);
-    yield* expectRange(`writes.all of fault ${id}`, writes.all, writes.ok, mayWrite);
-    if (served !== undefined) {
-      const completed = countIn(successes, ({ to }) => to > span.from && to < span.to);
-      yield* expectRange(`the served calls of fault ${id}`, served.reads.ok + served.writes.ok, completed);
-      const waits = calls.map(({ from, to }) => Math.max(0, Math.min(to, span.to) - Math.max(from, span.from)));
-      if (span.to < Infinity) yield* expectRange(`the waiting time of fault ${id}`, served.waited, 0, sum(waits));
-    }
-    if (endedAt === null || writes.againAfter === null) continue;
+    if (endedAt === null || recovery === null) continue;
     const firstAfter = (test: (call: Call) => boolean): number =>
       successes.reduce((first, call) => (test(call) ? Math.min(first, call.to - endedAt) : first), Infinity);
     yield* expectRange(
       `the recovery time of fault ${id}`,
-      writes.againAfter,
+      recovery,
       firstAfter((call) => call.to >= endedAt && isWrite(call) !== false),
       firstAfter((call) => call.to > endedAt && isWrite(call) === true),
     );
@@ -148,26 +154,28 @@ function* checkCaptions({ report, history, calls, successes }: Facts): Found {
   const unknown = countIn(calls, ({ type }) => type === 'info');
   if (unknown > 0) yield* expectPhrase(latencyCaption(plotted), `. ${unknown.toLocaleString('en-US')} operation`);
 
-  const spans = withObservedEnds(report.faults, report).map(spanOf);
-  const isFaulty = ({ from }: Call): boolean => spans.some((span) => span.from <= from && from < span.to);
-  const faulty = successes.filter(isFaulty);
-  const healthy = successes.filter((call) => !isFaulty(call));
+  const confirmed = report.faults.flatMap(confirmedTime);
+  const whole = [...withObservedEnds(report.faults, report).map(spanOf), ...confirmed];
+  const startsIn = (spans: readonly Interval[], { from }: Call): boolean =>
+    spans.some((span) => span.from <= from && from < span.to);
+  const faulty = successes.filter((call) => startsIn(confirmed, call));
+  const healthy = successes.filter((call) => !startsIn(whole, call));
   yield* expectPhrase(
-    quantilesCaption(plotted),
+    quantilesCaption(plotted, report),
     faulty.length === 0 || healthy.length === 0
       ? `: ${format(successes, 0.99)}.`
       : `: ${format(healthy, 0.99)} without faults, ${format(faulty, 0.99)} during faults`,
   );
 
   const rates = [...new Set(report.faults.map(({ kind }) => kind))].flatMap((kind) => {
-    const rows = report.faults.flatMap((fault) => (fault.kind === kind ? (fault.impact?.served?.writes ?? []) : []));
+    const rows = report.faults.flatMap((fault) => (fault.kind === kind ? fault.served.writes : []));
     const all = sum(rows.map((row) => row.all));
     return all < 20 ? [] : { ok: sum(rows.map((row) => row.ok)), all };
   });
   const [worst] = rates.toSorted((one, other) => one.ok / one.all - other.ok / other.all);
   if (worst) yield* expectPhrase(rateCaption(report), `${formatPercent(worst.ok, worst.all)} of writes`);
   const outage = report.outages?.all;
-  if (outage) yield* expectPhrase(rateCaption(report), formatDuration(outage.to - outage.from));
+  if (outage) yield* expectPhrase(rateCaption(report), formatElapsed(outage.to - outage.from));
 }
 
 /** The plots have every operation in the right bucket, and a crash at the time of its finding. */

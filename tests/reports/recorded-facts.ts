@@ -164,9 +164,9 @@ export function isWrite({ f, input, output }: Call): boolean | undefined {
   return writeFunctions.has(f) ? true : undefined;
 }
 
-/** Like `isWrite`, but also true for a transaction with writes that aborted. */
+/** Like `isWrite`, but also true for a rejected cas, and for a transaction with writes that aborted. */
 export const asksForWrite = (call: Call): boolean | undefined =>
-  isWrite(call.f === 'txn' ? { ...call, output: null } : call);
+  call.f === 'cas' || isWrite(call.f === 'txn' ? { ...call, output: null } : call);
 
 /** Returns the value that a register held when a successful call took effect, or undefined if the call does not say. */
 export function shownValue(call: Call): unknown {

@@ -254,9 +254,9 @@ async function listCalls(setup: Setup, sizes: ValueSizes, pace: Pace, signal: Ab
 function measurePace({ run: { report, history }, pace }: Baseline): Pace {
   const calls = report.faults.filter(({ kind, proof }) => kind === 'admin' && proof.held);
   const admin = Math.max(firstPace.admin, ...calls.map(({ begunAt, endedAt }) => (endedAt ?? begunAt) - begunAt));
-  const { endedAt, writes } = report.faults.find(({ kind }) => kind === 'kill') ?? {};
+  const { endedAt, recovery: measured } = report.faults.find(({ kind }) => kind === 'kill') ?? {};
   // If no write succeeded after the restart, estimate the recovery time from the last successful read.
   const readAt = pairOperations(history).findLast(({ type }) => type === 'ok')?.completedAt ?? 0;
-  const recovery = writes?.againAfter ?? Math.max(pace.recovery + pause, readAt - (endedAt ?? Infinity));
+  const recovery = measured ?? Math.max(pace.recovery + pause, readAt - (endedAt ?? Infinity));
   return { admin: nanoseconds(admin), recovery: withMargin(recovery) };
 }

@@ -43,12 +43,17 @@ it('shows every cell, each failure with its command, and the cells that did not 
   const text = formatMatrix({ rows, skipped, gaps: [...gaps, { ...gaps[0]!, brief: 'not kept' }] }, replay);
   expect(text).toMatchInlineSnapshot(`
     "
-      cell                                       held                during faults  recovery  operations
-    ✓ raft × kill                                linearizable                99.1%    1.20 s      42,104
-    ✗ raft (bug stale-read) × partition          read-your-writes +1         99.1%    1.20 s      42,104
+      cell                              held                availability write outage recovery operations
+    ✓ raft × kill                       linearizable               99.1%            –    1.2 s     42,104
+    ✗ raft (bug stale-read) × partition read-your-writes +1        99.1%            –    1.2 s     42,104
     ✓ quorum (writeBack=off, antiEntropy=off) × partition, converge
-                                                 eventual                    99.1%    1.20 s      42,104
-    ? craq × pause                               –                               –         –           0
+                                        eventual                   99.1%            –    1.2 s     42,104
+    ? craq × pause                      –                              –            –        –          0
+
+    The availability is the fraction of operations that succeeded during faults, from the confirmation
+    of a fault until its healing. The write outage is the longest time in which the clients kept calling
+    and no write succeeded. The recovery is the longest time from the end of a healing until a value was
+    written again.
 
     ✗ raft (bug stale-read) × partition   linearizability violated
       While n1 (primary) was cut off from n2, n3, n4 and n5, process 0 read 6 from key k2 at node n1,
@@ -104,9 +109,14 @@ it('lists what the passing cells have excused', () => {
   const noted = fakeRow('etcd × disk', { notes: ['Seed 2 had a node that did not start again.'] });
   expect(formatMatrix({ rows: [fakeRow('etcd × kill'), noted], skipped: [] }, replay)).toMatchInlineSnapshot(`
     "
-      cell                                       held                during faults  recovery  operations
-    ✓ etcd × kill                                linearizable                99.1%    1.20 s      42,104
-    ✓ etcd × disk                                linearizable                99.1%    1.20 s      42,104
+      cell                              held                availability write outage recovery operations
+    ✓ etcd × kill                       linearizable               99.1%            –    1.2 s     42,104
+    ✓ etcd × disk                       linearizable               99.1%            –    1.2 s     42,104
+
+    The availability is the fraction of operations that succeeded during faults, from the confirmation
+    of a fault until its healing. The write outage is the longest time in which the clients kept calling
+    and no write succeeded. The recovery is the longest time from the end of a healing until a value was
+    written again.
 
     Passed with notes
       etcd × disk:

@@ -2,9 +2,9 @@
  * Formats the result of a matrix: a table that is at most 100 columns wide, then the failures and the cells that did
  * not run.
  */
+import { type FaultFigure, defineFigure, faultFigures } from '../../../reports/rows/fault-figures.ts';
 import { printable } from 'knossos-ts';
-import { formatDuration } from '../../core/time-format.ts';
-import { formatCount, formatPercent, pluralize } from '../../core/format.ts';
+import { formatCount, pluralize } from '../../core/format.ts';
 import { wrap } from '../../core/wrap.ts';
 import { briefLine, statusMark, formatSentence } from '../../../reports/rows/brief.ts';
 import { listGaps, groupGaps, listNotRun } from '../../../reports/rows/gaps.ts';
@@ -19,7 +19,7 @@ import {
   toleratedLines,
 } from '../../../reports/rows/known.ts';
 
-const widths = { title: 42, held: 19, served: 13, recovery: 9, operations: 11 } as const;
+const widths = { title: 33, held: 19, operations: 10 } as const;
 const width = 100;
 
 /** Returns the command that replays a run, given its path in the results folder. */
@@ -38,7 +38,9 @@ export function formatMatrix(
   const left = listNotRun(record);
   const failures = [...rows.filter(({ exitCode }) => exitCode !== 0), ...rows.filter(isExpectedFailure)];
   return [
-    ...(rows.length === 0 ? [] : ['', header, ...rows.flatMap(formatRow)]),
+    ...(rows.length === 0
+      ? []
+      : ['', header, ...rows.flatMap(formatRow), '', ...wrapText(faultFigures.map(defineFigure).join(' '), 0)]),
     ...testedLines(rows).flatMap((line) => ['', ...wrapText(line, 0)]),
     ...failures.flatMap((row) => ['', ...formatFailure(row, replayCommand)]),
     ...formatNotes(rows.filter(hasPassed)),
@@ -54,14 +56,13 @@ export function formatMatrix(
   ].join('\n');
 }
 
-const header = columns('  cell', 'held', 'during faults', 'recovery', 'operations');
+const header = columns('  cell', 'held', ({ name }) => name, 'operations');
 
-function columns(title: string, held: string, served: string, recovery: string, operations: string): string {
+function columns(title: string, held: string, cell: (figure: FaultFigure) => string, operations: string): string {
   return [
     title.padEnd(widths.title + 2),
     held.padEnd(widths.held),
-    served.padStart(widths.served),
-    recovery.padStart(widths.recovery),
+    ...faultFigures.map((figure) => cell(figure).padStart(figure.name.length)),
     operations.padStart(widths.operations),
   ].join(' ');
 }
@@ -69,15 +70,8 @@ function columns(title: string, held: string, served: string, recovery: string, 
 /** A long title gets its own line. */
 function formatRow(row: RunSummary): readonly string[] {
   const { title, holds, figures } = row;
-  const { served, recovery, operations } = figures;
   const figuresAfter = (start: string): string =>
-    columns(
-      start,
-      formatHeld(holds),
-      formatPercent(served.ok, served.all),
-      recovery === null ? '–' : formatDuration(recovery),
-      formatCount(operations),
-    );
+    columns(start, formatHeld(holds), ({ format }) => format(figures) ?? '–', formatCount(figures.operations));
   const name = `${statusMark(row)} ${printable(title)}`;
   return name.length <= widths.title + 2 ? [figuresAfter(name)] : [name, figuresAfter('')];
 }

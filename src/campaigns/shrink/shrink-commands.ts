@@ -11,6 +11,7 @@ import type { Json } from '../../core/json.ts';
 import { runCommand } from '../../core/store-commands.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
 import type { RunReport } from '../../report/run-report.ts';
+import type { RunSize } from '../../report/shrinkage.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { resolve } from '../../run/plan/expand.ts';
 import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
@@ -53,6 +54,14 @@ export async function shrinkCommands(settings: Settings, session: ShrinkSession)
   const original = { nodes: plan.nodes, concurrency: 1, script };
   await using places = new Places(settings, original, session.ended);
   return await new CommandShrinker(settings, session, places, original).shrink();
+}
+
+/** `original` ends at the failure, but the size must agree with the report of the run, which goes on after it. */
+function measureOriginal(original: Candidate, { report, history }: Settings['recorded']): RunSize {
+  const size = measureSequence(original, history.at(-1)?.time ?? 0);
+  const { commandTally: tally, faults } = report;
+  const operations = tally === undefined || tally.isRace === true ? size.operations : tally.counts.commands;
+  return { ...size, faults: faults.length, operations };
 }
 
 class CommandShrinker {
@@ -174,7 +183,7 @@ class CommandShrinker {
       rate: undefined,
       ...more,
     };
-    const before = first.shrunk?.before ?? measureSequence(this.#original, recorded.history.at(-1)?.time ?? 0);
+    const before = first.shrunk?.before ?? measureOriginal(this.#original, recorded);
     const neededFaults = isComplete ? faultsIn(script).map((_, index) => index + 1) : [];
     return {
       ...withOwnNemeses(scriptedPlan(plan, { ...candidate, script })),

@@ -73,9 +73,9 @@ const otherSteps =
 
 function compareWith(original: ShrinkSettings['original'], warn: (text: string) => void) {
   if (original == null) return {};
-  const { counts, trace } = original;
+  const { counts, faults, trace } = original;
   const onRepeat = (hash: string): void => {
     if (hash !== (trace?.hash ?? hash)) warn(otherSteps);
   };
-  return { operations: counts.ok + counts.fail + counts.info, onRepeat };
+  return { operations: counts.ok + counts.fail + counts.info, faults: faults.length, onRepeat };
 }

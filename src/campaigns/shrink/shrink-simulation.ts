@@ -45,6 +45,8 @@ export interface SimulationOptions extends SearchTools {
    * The number of operations in the original run. Needed for a stall, whose trials wait less and so make fewer calls.
    */
   readonly operations?: number | undefined;
+  /** The number of faults in the report of the original run, which may go on after the script's end. */
+  readonly faults?: number | undefined;
   /** Called with the trace hash of the original run's repetition. */
   readonly onRepeat?: ((trace: string) => void) | undefined;
 }
@@ -154,6 +156,7 @@ async function shrinkPlan(options: SimulationOptions): Promise<RunPlan | null> {
   const size = measure(replayed?.best ?? { ...plan, script: original.failed.script });
   const before = plan.shrunk?.before ?? {
     ...size,
+    faults: options.faults ?? size.faults,
     operations: (plan.fullStallTime && options.operations) ?? size.operations,
   };
   onChange(first);

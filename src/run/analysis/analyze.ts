@@ -9,7 +9,6 @@ import { reportTiming } from '../facts/measured-timing.ts';
 import { findFailedRestarts } from '../facts/restarts.ts';
 import { labelFaults, nameRoles } from '../explain/names.ts';
 import { type RunFacts, establishFacts } from '../facts/run-facts.ts';
-import type { InjectedRun } from '../judge/coverage/fault-coverage.ts';
 import { type Judgment, judgeRun } from '../judge/judge-run.ts';
 import type { Test } from '../plan/plan.ts';
 import type { ReadLogs } from '../history/node-logs.ts';
@@ -18,6 +17,7 @@ import { reportDataType } from '../judge/models/consistency.ts';
 import { toCoverageItem } from '../judge/coverage/coverage-item.ts';
 import { type ImpactInput, measureImpacts } from '../facts/fault-impact.ts';
 import { faultReports } from '../facts/fault-reports.ts';
+import { countServed } from '../facts/served.ts';
 import { GroupHistory } from '../facts/group-history.ts';
 import { withMajority } from '../facts/majority.ts';
 import type { CheckLimits } from '../judge/models/model-reports.ts';
@@ -77,6 +77,8 @@ export async function analyze(
 
   const { injected, models, replicas, setAside, checks } = judgment;
   const { outages, failedRestarts, ...impact } = measureImpact(recording, facts, findings, limits);
+  const served = countServed(faults, operations);
+  const reports = faultReports(faults, served.byFault, operations, test.plan.nodes);
   const { notes: notices, ...disclosed } = disclose(test, judgment, limits);
   const notes = [
     ...judgment.notes,
@@ -108,8 +110,9 @@ export async function analyze(
     ...readCounters(recording, marks, operations),
     ...reportTiming(test, marks),
     ...judgment.figures,
-    ...countOperations(operations, impact.faults),
-    faults: reportFaults(test, faults, { ...impact, operations, marks, missed }, limits),
+    ...countOperations(operations, served.total),
+    served: served.total,
+    faults: withImpacts(labelFaults(reports, test.system.vocabulary), { ...impact, marks, missed }, limits),
     findings,
     ...(setAside.refusedToStart.length > 0 && { refusedToStart: setAside.refusedToStart }),
     ...reportVersions({ marks, faults }, recording.versions),
@@ -184,13 +187,7 @@ function measureImpact(
   return { faults, services, outages, failedRestarts };
 }
 
-function reportFaults(
-  { plan, system }: Test,
-  faults: InjectedRun['faults'],
-  run: ImpactInput,
-  { onlyClaims }: CheckLimits,
-): RunReport['faults'] {
-  const reports = labelFaults(faultReports(faults, run.operations, plan.nodes), system.vocabulary);
+function withImpacts(reports: RunReport['faults'], run: ImpactInput, { onlyClaims }: CheckLimits): RunReport['faults'] {
   if (onlyClaims === true || reports.length === 0) return reports;
   const impacts = measureImpacts(run);
   return reports.map((report, index) => ({ ...report, impact: impacts[index] as FaultImpact }));

@@ -10,5 +10,7 @@ test("a command of a user's file counts as rejected only if its first reply is a
   });
   const rejection = { rejected: 'the table exists', isAtomic: false };
   const operations = [send('a.sql:1', 'accepted'), send('a.sql:2', rejection), send('a.sql:1', rejection)];
-  expect(countOperations(operations as never, []).counts.rejected).toBe(1);
+  expect(
+    countOperations(operations as never, { reads: { ok: 0, all: 0 }, writes: { ok: 0, all: 0 } }).counts.rejected,
+  ).toBe(1);
 });

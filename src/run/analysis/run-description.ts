@@ -3,7 +3,7 @@ import type { Operation } from 'knossos-ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { membersOf } from '../../protocol/store-accessors.ts';
 import { findRejection, runCommand, withoutRepeats } from '../../core/store-commands.ts';
-import type { Counts, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
+import type { Counts, FunctionReport, RunPlanSummary, RunReport, ServedOperations } from '../../report/run-report.ts';
 import type { RunConditions } from '../facts/run-facts.ts';
 import { byzantineNodes } from '../plan/byzantine.ts';
 import { hasTraceableReads } from '../plan/checkable-claims.ts';
@@ -13,8 +13,6 @@ import { maskedOptions } from '../plan/secret-options.ts';
 import { type MarkEvent, warningsIn } from '../history/marks.ts';
 import { okFraction } from '../judge/availability-target.ts';
 import { findBoundaryModels } from '../judge/models/consistency.ts';
-import type { LoggedFault } from '../facts/fault-log.ts';
-import { Spans } from '../facts/spans.ts';
 import { GroupHistory } from '../facts/group-history.ts';
 import { countMessages } from '../facts/message-counts.ts';
 import type { CheckLimits } from '../judge/models/model-reports.ts';
@@ -122,24 +120,20 @@ export function describeCluster(
 
 type Tally = Record<'operations' | Operation['type'], number> & { rejected?: number };
 
-/** The `endedAt` of each fault must be the time at which it stopped affecting its last node. */
 export function countOperations(
   operations: readonly Operation[],
-  faults: readonly LoggedFault[],
+  { reads, writes }: ServedOperations,
 ): { readonly counts: Counts; readonly functions: readonly FunctionReport[] } {
   const none: Tally = { operations: 0, ok: 0, fail: 0, info: 0 };
-  const counts = { ...none, okDuringFaults: 0 };
+  const counts = { ...none, okDuringFaults: reads.ok + writes.ok };
   const functions = new Map<string, Tally>();
-  const faulty = new Spans(faults.map(({ begunAt, endedAt }) => ({ from: begunAt, to: endedAt ?? Infinity })));
-  for (const operation of operations) {
-    const { f, type, completedAt } = operation;
+  for (const { f, type } of operations) {
     let own = functions.get(f);
     if (own === undefined) functions.set(f, (own = { ...none }));
     own.operations++;
     own[type]++;
     counts.operations++;
     counts[type]++;
-    if (type === 'ok' && faulty.has(completedAt, completedAt)) counts.okDuringFaults++;
   }
   const commands = withoutRepeats(operations.filter(({ f }) => f === runCommand));
   const rejected = commands.filter((command) => findRejection(command) !== undefined).length;

@@ -9,7 +9,7 @@ import { assignAddresses } from '../../protocol/server-addresses.ts';
 import { projectOf } from '../../protocol/store-accessors.ts';
 import type { Interval } from '../../report/incident.ts';
 import type { FindingReport } from '../../report/run-report.ts';
-import { isUpdate } from '../facts/fault-reports.ts';
+import { hasChangedData } from '../facts/writes.ts';
 import { templateOf, wordsOf } from '../facts/log-words.ts';
 import { callsIn } from '../facts/outages.ts';
 import { withoutTeardown } from '../facts/teardown.ts';
@@ -71,7 +71,7 @@ function findStuckPeriod({ plan, system }: Test, finding: FindingReport, recent:
   const { kind, at, nodes: named = [] } = finding;
   const disabled = run.faults.flatMap(({ begin, active }) => (active.from <= at && at <= active.to ? begin.nodes : []));
   const running = plan.nodes.filter((node) => !disabled.includes(node));
-  const updates = callsIn(run.operations, recent).filter((one) => one.type === 'ok' && isUpdate(one));
+  const updates = callsIn(run.operations, recent).filter(hasChangedData);
   // A store's stall names no node unless a tour has diagnosed it. Every node that served no update then counts as stuck.
   const isUndiagnosed = kind === 'liveness' && named.length === 0 && system.kind === 'store';
   const stuck = running.filter((node) =>

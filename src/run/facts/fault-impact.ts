@@ -1,12 +1,10 @@
-/** Measures what clients saw during each fault and after it: the recovery time and the data loss. */
-import type { Operation } from 'knossos-ts';
+/** Measures what clients saw during each fault and after it: the outage of writes and the data loss. */
 import { findFirstIndex } from '../../core/binary-search.ts';
 import type { FaultImpact } from '../../report/run-report.ts';
 import type { MissedWrites } from './missed-writes.ts';
 import type { MissedWrite } from './stale-reads.ts';
 import type { MarkEvent } from '../history/marks.ts';
 import type { LoggedFault } from './fault-log.ts';
-import { countServed } from './fault-reports.ts';
 import { GroupHistory } from './group-history.ts';
 import { type Gap, type Service, findLongest } from './outages.ts';
 import { type Span, Spans } from './spans.ts';
@@ -14,7 +12,6 @@ import { type Span, Spans } from './spans.ts';
 export interface ImpactInput {
   /** The faults. Each `endedAt` is the time at which the fault stopped affecting its last node. */
   readonly faults: readonly LoggedFault[];
-  readonly operations: readonly Operation[];
   readonly marks: readonly MarkEvent[];
   /** The stale reads and lost writes. Null if the workload's reads cannot be traced to writes. */
   readonly missed: MissedWrites | null;
@@ -25,7 +22,7 @@ export interface ImpactInput {
  * Returns the impact of each fault. The measured period starts with the fault, and continues past its end until another
  * fault starts.
  */
-export function measureImpacts({ faults, operations, marks, missed, services }: ImpactInput): readonly FaultImpact[] {
+export function measureImpacts({ faults, marks, missed, services }: ImpactInput): readonly FaultImpact[] {
   const shards = new GroupHistory(marks);
   const isDivided = services.some(({ group }) => group !== undefined);
   const parts = services
@@ -38,12 +35,10 @@ export function measureImpacts({ faults, operations, marks, missed, services }: 
     });
   const takeovers = findTakeovers(marks);
   const takeoverTimes = takeovers?.map(({ at }) => at) ?? [];
-  const servedIn = countServed(faults, operations);
   return faults.map((fault) => {
     const { begunAt: from, endedAt } = fault;
     const next = findFirstIndex(faults.length, (at) => (faults[at] as LoggedFault).begunAt > (endedAt ?? Infinity));
     const to = faults[next]?.begunAt ?? Infinity;
-    const { reads, writes } = servedIn({ from, to: endedAt ?? Infinity });
     const hit = shards.groupsHit(fault) ?? [];
     const isHit = ({ group }: { readonly group: string | undefined }): boolean =>
       group === undefined || hit.length === 0 || hit.includes(group);
@@ -55,7 +50,6 @@ export function measureImpacts({ faults, operations, marks, missed, services }: 
     const gap = findLongest(own.flatMap(({ gaps }) => clipGaps(gaps, { from, to })));
     return {
       until: faults[next]?.begunAt ?? null,
-      served: { reads, writes },
       ...(isDivided && { groups: losses.map(({ group }) => group) }),
       newLeaders:
         takeovers

@@ -8,7 +8,7 @@ import { type Operation, effectsOf, operationsByKey } from 'knossos-ts';
 import { findFirstIndex } from '../../core/binary-search.ts';
 import type { Interval, Wipe } from '../../report/incident.ts';
 import type { LoggedFault } from './fault-log.ts';
-import { hasWritten } from './fault-reports.ts';
+import { hasWritten } from './writes.ts';
 import { valueId } from './value-id.ts';
 import { type MissedWrite, valueWritten, valuesRead } from './stale-reads.ts';
 

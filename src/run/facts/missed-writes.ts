@@ -7,7 +7,7 @@ import { findFirstIndex } from '../../core/binary-search.ts';
 import { groupBy } from '../../core/group-by.ts';
 import { crashOf } from '../../environments/faults.ts';
 import type { LoggedFault } from './fault-log.ts';
-import { hasWritten } from './fault-reports.ts';
+import { hasWritten } from './writes.ts';
 import { valueId } from './value-id.ts';
 import { type MarkEvent, findFinalPhase, sinceLastResume } from '../history/marks.ts';
 import { type KeyHistory, findLostWrites } from './anomalies.ts';

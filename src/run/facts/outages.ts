@@ -9,8 +9,8 @@ import type { Interval } from '../../report/incident.ts';
 import { isSameOutage, lengthOf, weightOf } from '../../report/outages.ts';
 import type { LongestOutages, Outage, RunOutages } from '../../report/run-report.ts';
 import { type MarkEvent, findFinalPhase } from '../history/marks.ts';
-import { isUpdate } from './fault-reports.ts';
 import { findCommonError } from './operation-errors.ts';
+import { hasChangedData, isWrite } from './writes.ts';
 
 /**
  * The time between two consecutive successes, in nanoseconds. `from` and `to` exclude any time at the start or end of
@@ -130,14 +130,49 @@ export function measureServices(
   end: number,
 ): readonly Service[] {
   const finalAt = findFinalPhase(marks)?.at ?? Infinity;
-  return [[undefined, operations] as const, ...groups].flatMap(([group, own]) =>
-    [own, own.filter(isUpdate)].map((some) => ({
-      group,
-      onlyWrites: some !== own,
-      operations: some,
-      gaps: [...listGaps(some, { finalAt, end, isGroup: group !== undefined })].filter(({ from, to }) => to > from),
-    })),
-  );
+  return [[undefined, operations] as const, ...groups].flatMap(([group, own]) => {
+    const findGaps = (some: readonly Operation[]): readonly Gap[] =>
+      [...listGaps(some, { finalAt, end, isGroup: group !== undefined })].filter(({ from, to }) => to > from);
+    const total = findGaps(own);
+    const writes = withoutRejectionsAmidFailures(own.filter(isWrite));
+    return [
+      { group, onlyWrites: false, operations: own, gaps: total },
+      { group, onlyWrites: true, operations: writes, gaps: withBlockedTime(findGaps(writes), total) },
+    ];
+  });
+}
+
+/**
+ * A rejected write, such as a cas that found another value, is a success. But a store that cannot write may still reject
+ * writes, as a read-only replica does. This function therefore removes each rejection that completed between two failed
+ * writes, unless a write has changed data between those. `writes` must be sorted by invocation.
+ */
+function withoutRejectionsAmidFailures(writes: readonly Operation[]): readonly Operation[] {
+  const changes = Float64Array.from(writes.filter(hasChangedData), ({ completedAt }) => completedAt).toSorted();
+  const failures = writes.flatMap(({ type, invokedAt }) => (type === 'ok' ? [] : invokedAt));
+  const countUpTo = (times: ArrayLike<number>, at: number): number =>
+    findFirstIndex(times.length, (index) => (times[index] as number) > at);
+  return writes.filter((write) => {
+    if (write.type !== 'ok' || hasChangedData(write)) return true;
+    const next = countUpTo(failures, write.completedAt);
+    const before = failures[next - 1];
+    const after = failures[next];
+    return before === undefined || after === undefined || countUpTo(changes, before) < countUpTo(changes, after);
+  });
+}
+
+/**
+ * A gap of the writes starts with the first write that is invoked in it. Clients that are blocked in reads cannot invoke
+ * one, although they are not idle. This function therefore moves the start of each gap back to that of the longest
+ * `total` gap before it, if that one is longer than the time between the two.
+ */
+function withBlockedTime(gaps: readonly Gap[], total: readonly Gap[]): readonly Gap[] {
+  const indexAt = (time: number): number => findFirstIndex(total.length, (index) => (total[index] as Gap).from >= time);
+  return gaps.map((gap, index) => {
+    const earliest = Math.max(gap.since, gaps[index - 1]?.to ?? -Infinity);
+    const blocked = findLongest(total.slice(indexAt(earliest), indexAt(gap.from)));
+    return blocked !== undefined && lengthOf(blocked) > gap.from - blocked.to ? { ...gap, from: blocked.from } : gap;
+  });
 }
 
 const maxListed = 30;

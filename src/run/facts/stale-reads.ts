@@ -1,7 +1,7 @@
 /** Finds the stale reads of one key, each with a write that it missed. */
 import { type Operation, effectsOf, staleReads } from 'knossos-ts';
 import { findFirstIndex } from '../../core/binary-search.ts';
-import { hasWritten } from './fault-reports.ts';
+import { hasWritten } from './writes.ts';
 import { valueId } from './value-id.ts';
 
 /** A stale read: `read` does not reflect `write`, although `write` was acknowledged before `read` started. */

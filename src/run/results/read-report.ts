@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import { ignoreErrors } from '../../core/errors.ts';
 import type { RunReport } from '../../report/run-report.ts';
-import { isFields, refuseNewer, upgraded } from '../../stored/format.ts';
+import { type Fields, isFields, refuseNewer, upgraded } from '../../stored/format.ts';
+import { upgradeFigures } from '../../stored/report-figures.ts';
 import { upgradeReport } from '../../stored/report.ts';
 
 /** The fields of results.json that identify a failure. */
@@ -19,5 +20,6 @@ export function readReport(folder: string): RunReport | null {
   const path = join(folder, 'results.json');
   const content = ignoreErrors((): unknown => JSON.parse(readFileSync(path, 'utf8')));
   if (isFields(content)) refuseNewer(content['schema'], path);
-  return v.is(verdicts, content) ? ignoreErrors(() => upgraded(content, path, upgradeReport) as RunReport) : null;
+  if (!v.is(verdicts, content)) return null;
+  return ignoreErrors(() => upgradeFigures(upgraded(content, path, upgradeReport) as Fields));
 }

@@ -157,7 +157,15 @@ const row = v.object({
     }),
   ),
   holds: v.array(v.string()),
-  figures: v.object({ operations: number, ok: number, worked: number, served: ratio, recovery: v.nullable(number) }),
+  figures: v.object({
+    operations: number,
+    ok: number,
+    worked: number,
+    served: ratio,
+    servedWrites: v.optional(ratio),
+    writeOutage: v.optional(number),
+    recovery: v.nullable(number),
+  }),
 });
 
 const indexes = v.array(v.pipe(number, v.integer(), v.minValue(0)));

@@ -9,7 +9,7 @@
 import type { Operation } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
 import { type Interval, type RoleChange, type SplitBrain, rolesByGroup } from '../../../report/incident.ts';
-import { hasWritten } from '../../facts/fault-reports.ts';
+import { hasWritten } from '../../facts/writes.ts';
 import { unknownRoles } from '../../facts/timeline.ts';
 import { valueId } from '../../facts/value-id.ts';
 import { detectionDelay } from './context.ts';

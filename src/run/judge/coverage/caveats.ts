@@ -19,6 +19,7 @@ import { type FaultCoverageInput, isUnavailable } from './fault-coverage.ts';
 import { type LoggedFault, withinAnyFault } from '../../facts/fault-log.ts';
 import { servingNodes } from '../../facts/recording.ts';
 import { valueId } from '../../facts/value-id.ts';
+import { hasChangedData } from '../../facts/writes.ts';
 import { loadOf } from '../../plan/load.ts';
 
 type Run = Pick<FaultCoverageInput, 'operations' | 'faults' | 'marks'>;
@@ -127,11 +128,6 @@ function findUnservedFailover({ operations, faults, marks }: Run, { nodes, role 
   return [{ kind: 'unserved-failover', count: hits.length, fault, role, successor: first.successor }];
 }
 
-function isUpdate(operation: Operation): boolean {
-  const effects = effectsOf(operation);
-  return operation.type === 'ok' && !effects.readOnly && !effects.refused;
-}
-
 /**
  * Returns ids for the values that an operation wrote or read, so that reads can be matched with writes. A counter is
  * identified by its key alone, because any read of it reflects all of its increments.
@@ -157,7 +153,7 @@ function couldShowLoss(faults: readonly LoggedFault[], operations: readonly Oper
     const fault = faults.find(
       ({ begunAt, active }) => completedAt > begunAt - lossWindow && completedAt <= active.from,
     );
-    if (fault === undefined || !isUpdate(operation)) continue;
+    if (fault === undefined || !hasChangedData(operation)) continue;
     for (const id of identify(operation, effects.writes))
       if (!faultAfter.has(id)) faultAfter.set(id, fault.active.from);
   }
@@ -185,7 +181,7 @@ function couldShowStaleRead(
     const isRead =
       (effects.readOnly || effects.target === 'transaction') && asked.some((node) => cutOff.includes(node ?? ''));
     if (isRead && effects.keys.some((key) => (writtenAt.get(valueId(key)) ?? Infinity) < operation.called)) return true;
-    if (!isUpdate(operation)) continue;
+    if (!hasChangedData(operation)) continue;
     const keys = effects.target === 'transaction' ? effects.writes.map(({ key }) => key) : effects.keys;
     for (const id of keys.map(valueId)) writtenAt.set(id, Math.min(writtenAt.get(id) ?? Infinity, operation.returned));
   }
