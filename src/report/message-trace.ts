@@ -13,7 +13,7 @@ export interface MessageTrace {
   readonly messages: readonly TracedMessage[];
   /** The number of messages in the window that were left out to limit the size of the report. */
   readonly leftOut: number;
-  /** At most 8 sentences, in time order. */
+  /** At most 8 sentences in time order, and more if the operations of the proof need them. */
   readonly story: readonly StorySentence[];
   /**
    * When the story's network faults and thread stalls ceased to have an effect. Their `endedAt` also includes the check
@@ -139,5 +139,8 @@ export function isDisturbed(message: Omit<TracedMessage, 'id'>, disturbance: Dis
   return kind === 'lost' ? message.fate === 'lost' : kind === 'delayed' || message.fate === 'duplicate';
 }
 
+/** Whether a sender or recipient is the client of a process, such as `c2`. */
+export const isClient = (actor: string): boolean => /^c\d+$/.test(actor);
+
 /** Returns the name of a sender or recipient in prose: `process 2` for the client `c2`. */
-export const nameActor = (actor: string): string => actor.replace(/^c(?=\d+$)/, 'process ');
+export const nameActor = (actor: string): string => (isClient(actor) ? `process ${actor.slice(1)}` : actor);

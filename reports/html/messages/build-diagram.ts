@@ -20,8 +20,11 @@ import { findRepeatedSegments, findRepeats } from './repeats.ts';
 import { withContext } from './story-context.ts';
 import { Timeline, clientOf, findSentences } from './timeline.ts';
 
-/** The maximum number of clients with their own lane. The other clients share one lane. */
-const maxClientLanes = 4;
+/**
+ * The maximum number of clients with their own lane, which is higher for those with an operation in the story. The other
+ * clients share one lane.
+ */
+const maxClientLanes = { any: 4, withOperation: 12 };
 /** In a pass with more nodes than this, the nodes outside the story join the shared lane. */
 const maxNodeLanes = 9;
 /**
@@ -199,7 +202,11 @@ function chooseLanes(
     ...mentioned,
   ]);
   const all = clientsIn([...named, ...messages.flatMap(({ from, to }) => [from, to])]);
-  const own = (all.length <= maxClientLanes ? all : named.slice(0, maxClientLanes)).toSorted(
+  const room = Math.min(
+    Math.max(maxClientLanes.any, new Set(inStory.map(clientOf)).size),
+    maxClientLanes.withOperation,
+  );
+  const own = (all.length <= room ? all : named.slice(0, room)).toSorted(
     (one, other) => one.length - other.length || (one < other ? -1 : 1),
   );
   // The first lane is shared by all clients without a lane of their own. Like any client lane, it is drawn only if it

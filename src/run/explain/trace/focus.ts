@@ -56,7 +56,10 @@ export function findFocus(
   ]);
   const faults = allFaults.filter(({ begin, begunAt }) => ids.has(begin.id) && begunAt <= incident.window.to);
   const disturbances = shrunk?.neededDisturbances ?? [];
-  const to = shrunk === undefined ? findEnd(incident, faults, allFaults) : incident.window.to;
+  const to = Math.max(
+    shrunk === undefined ? findEnd(incident, faults, allFaults) : incident.window.to,
+    findProofEnd(incident),
+  );
   const evidence = findEvidence(incident, operations).filter(({ invokedAt }) => invokedAt <= to);
   const start = [...evidence.map(({ invokedAt }) => invokedAt), ...faults.map(({ begunAt }) => begunAt)].reduce(
     (earliest, at) => Math.min(earliest, at),
@@ -75,6 +78,25 @@ export function findFocus(
     disturbances,
   };
 }
+
+/** Returns the operations of the counterexample, sorted by invocation. A crash or a stall has none. */
+export const listProof = ({ evidence }: Incident): readonly Operation[] =>
+  'operations' in evidence ? evidence.operations.toSorted((one, other) => one.id - other.id) : [];
+
+/** Whether the incident violates a model that orders operations without regard to real time. */
+export const ignoresTime = ({ evidence }: Incident): boolean =>
+  evidence.kind === 'cycle' && evidence.ignoresTime === true;
+
+/**
+ * Returns the time by which the history has all that the counterexample needs. For a cycle, that can be long after the
+ * offending operation, because a model that ignores time may depend on any later result.
+ */
+const findProofEnd = (incident: Incident): number =>
+  listProof(incident).reduce(
+    (end, { type, invokedAt, completedAt }) =>
+      Math.max(end, incident.evidence.kind === 'cycle' && type !== 'info' ? completedAt : invokedAt),
+    0,
+  );
 
 /** Returns the ids of the incident's faults, and of those that preceded a broken rule or destroyed data. */
 function findPossibleCauses(
@@ -162,7 +184,7 @@ function findEnd(
 export function fitFocus(focus: Focus, captured: Interval): Focus | null {
   const { window, onset = window.to } = focus.incident;
   if (captured.from > onset || captured.to < Math.min(onset, focus.window.to)) return null;
-  const to = Math.min(captured.to, window.to);
+  const to = Math.min(captured.to, Math.max(window.to, focus.window.to));
   return {
     ...focus,
     window: { from: Math.max(focus.window.from, captured.from), to },

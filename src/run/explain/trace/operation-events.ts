@@ -1,6 +1,7 @@
 /** Describes the operations of a failure as story events. */
 import { type Operation, type PhraseStyle, phrase, effectsOf } from 'knossos-ts';
 import { formatElapsed } from '../../../core/time-format.ts';
+import { formatCount } from '../../../core/format.ts';
 import { noKey } from '../../../core/ids.ts';
 import { clientId } from '../../../protocol/wire.ts';
 import { capabilitiesOf } from '../../../protocol/system-capabilities.ts';
@@ -8,7 +9,7 @@ import type { TracedMessage } from '../../../report/message-trace.ts';
 import { findOffending } from '../incidents/summary.ts';
 import { affectsCall } from '../../facts/fault-log.ts';
 import { valueId } from '../../facts/value-id.ts';
-import { type Focus, findKeyIn } from './focus.ts';
+import { type Focus, findKeyIn, ignoresTime, listProof } from './focus.ts';
 import { errorText } from './message-events.ts';
 import { type StoryEvent, type StorySources, scores, shorten } from './story-event.ts';
 
@@ -69,6 +70,37 @@ export function operationEvents(
       .toReversed()
       .map((one, later) => describe(one, scores.operation - later)),
   ];
+}
+
+/** The story describes at most this many further operations of a proof one by one. */
+const maxProofEvents = 12;
+
+/**
+ * Returns events for the operations of the counterexample that the `chosen` events and the last sentence leave out. The
+ * earliest operations of a long counterexample share one event.
+ */
+export function proofEvents(chosen: readonly StoryEvent[], sources: StorySources): readonly StoryEvent[] {
+  const { incident, window, evidence } = sources.focus;
+  const told = new Set(chosen.flatMap(({ operations = [] }) => operations));
+  // The last sentence describes the offending operation, unless it is about a transaction or about conflicting orders.
+  const offending = findOffending(incident.evidence);
+  if (offending !== undefined && !isTransaction(offending) && !ignoresTime(incident)) told.add(offending.id);
+  const missing = listProof(incident).filter(({ id }) => !told.has(id));
+  const earliest = missing.length > maxProofEvents ? missing.slice(0, 1 - maxProofEvents) : [];
+  const events = missing
+    .slice(earliest.length)
+    .map((one) => toEvent(one, scores.evidence, window.to, sources, evidence));
+  const [first] = earliest;
+  if (first === undefined) return events;
+  const group: StoryEvent = {
+    at: first.invokedAt,
+    score: scores.evidence,
+    subject: 'The clients',
+    action: `started the first ${formatCount(earliest.length)} of the remaining operations of the proof, which the diagram shows`,
+    actors: earliest.map(({ process }) => clientId(process)),
+    operations: earliest.map(({ id }) => id),
+  };
+  return [group, ...events];
 }
 
 /** The maximum age of a pending call, in nanoseconds, for a fault to be blamed for the call's failure. */

@@ -1,22 +1,24 @@
 /**
- * Tells the story of a failure: the key step and the events with the highest scores, in time order, followed by the
- * failure itself. Consecutive events with the same subject share a sentence.
+ * Tells the story of a failure: the key step and the events with the highest scores, and every other operation of its
+ * proof, in time order, followed by the failure itself. Consecutive events with the same subject share a sentence.
  */
 import { clientId } from '../../../protocol/wire.ts';
 import type { StorySentence, TracedMessage } from '../../../report/message-trace.ts';
 import { joinNames } from '../../../core/format.ts';
 import { faultEvents } from './fault-events.ts';
-import type { Focus } from './focus.ts';
+import { type Focus, ignoresTime } from './focus.ts';
 import { findKeyStep } from './key-step.ts';
 import { afterVerb, quoteLines, toPredicate } from './line-prose.ts';
 import { messageEvents } from './message-events.ts';
-import { messagesOf, operationEvents } from './operation-events.ts';
+import { messagesOf, operationEvents, proofEvents } from './operation-events.ts';
+import { withoutOtherCalls } from './other-calls.ts';
 import { stallEvents } from './stall-events.ts';
 import { stepEvents } from './step-events.ts';
 import { type StoryEvent, type StorySources, afterLines, scores } from './story-event.ts';
 import { writeEvents } from './write-events.ts';
 import { styleOf } from './story-style.ts';
 
+/** The operations of the proof get further sentences if they do not fit. */
 const maxSentences = 8;
 
 /** Events with a lower score are left out even if there is room. */
@@ -65,7 +67,9 @@ export function tellStory(sources: StorySources): readonly StorySentence[] {
     chosen.delete(event);
     threshold = Math.max(threshold, event.score - maxScoreGap);
   }
-  const steps = compose().map((sentence): StorySentence => ({
+  const told = events.filter((event) => chosen.has(event));
+  const all = [...told, ...proofEvents(told, sources)].toSorted((one, other) => one.at - other.at);
+  const steps = toSentences(all, decisive).map((sentence): StorySentence => ({
     ...toStorySentence(sentence),
     ...(sentence.some((event) => event === decisive) ? { isDecisive: true } : {}),
   }));
@@ -76,14 +80,17 @@ export function tellStory(sources: StorySources): readonly StorySentence[] {
 function collectEvents(sources: StorySources): readonly StoryEvent[] {
   const { focus, nodes, messages, log, classify } = sources;
   const isKeyLogged = styleOf(focus).parsesLogs && log.some(({ text }) => classify(text) === 'related');
-  const steps = stepEvents(sources);
+  const steps = withoutOtherCalls(stepEvents(sources), sources);
   const writes = writeEvents(sources, isKeyLogged);
   const described = new Set(writes.flatMap(({ operations = [] }) => operations));
   return [
     ...faultEvents(sources),
     ...steps,
     ...(steps.some(({ evidence }) => evidence === 'warning') ? [] : warningEvents(sources)),
-    ...messageEvents(focus, messages, nodes, isKeyLogged),
+    // A proof that ignores time spans many other calls on its keys, so a message does not matter merely because it names one of them.
+    ...messageEvents(focus, messages, nodes, isKeyLogged).filter(
+      ({ score, evidence }) => !ignoresTime(focus.incident) || score > scores.droppedWithKey || evidence !== undefined,
+    ),
     ...stallEvents(sources),
     ...writes,
     ...operationEvents(sources, described, isKeyLogged),
