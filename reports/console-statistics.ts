@@ -2,6 +2,7 @@
 import { traitsOf } from '../src/core/environment-traits.ts';
 import { formatDuration, formatElapsed, formatTime } from '../src/core/time-format.ts';
 import { formatCount, pluralize } from '../src/core/format.ts';
+import { nameFunction } from '../src/core/store-commands.ts';
 import { computeFigures } from '../src/report/figures.ts';
 import type { Incident } from '../src/report/incident.ts';
 import { coverageLabel, describeTiming } from '../src/report/labels.ts';
@@ -127,7 +128,10 @@ function stalenessLines({ staleness, losses }: RunReport): readonly string[] {
 function operationLines({ plan, counts, functions, durations, timing, leaderChanges }: RunReport): readonly string[] {
   const split = listOutcomes(counts).join(', ');
   const each = functions
-    .map((one) => `${sanitize(one.f)} ${formatCount(countSuccesses(one))} of ${formatCount(one.operations)} ok`)
+    .map(
+      (one) =>
+        `${sanitize(nameFunction(one.f))} ${formatCount(countSuccesses(one))} of ${formatCount(one.operations)} ok`,
+    )
     .join(', ');
   const leaders = leaderChanges === null ? '' : `; ${pluralize(leaderChanges, 'leader change')}`;
   const took = `ran for ${formatDuration(durations.run * 1e9)}${traitsOf(plan.environment).hasVirtualTime ? ' of virtual time' : ''}, checked in ${formatDuration(durations.check * 1e9)}${leaders}`;

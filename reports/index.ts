@@ -19,7 +19,7 @@ export { readFindings } from './html/file/findings.ts';
 export { filePage } from './html/file/page.ts';
 export { briefLine, statusMark, formatSentence } from './rows/brief.ts';
 export { describeChanges } from './rows/describe-changes.ts';
-export { listGaps } from './rows/gaps.ts';
+export { cutOffText, isCutOff, listGaps } from './rows/gaps.ts';
 export { withoutCommands } from './rows/github/commands.ts';
 export { rowReporters } from './rows/index.ts';
 export { isExpectedFailure, keepLines, knownLines, newFailuresFirst } from './rows/known.ts';

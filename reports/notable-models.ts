@@ -3,7 +3,8 @@
  * claimed models, the strongest models that hold and the weakest violated models are shown in full. The rest share one
  * line.
  */
-import { pluralize } from '../src/core/format.ts';
+import { joinNames, pluralize } from '../src/core/format.ts';
+import { qualifyHolding } from '../src/report/checks.ts';
 import { modelNoun } from '../src/report/labels.ts';
 import type { ModelReport, RunReport } from '../src/report/run-report.ts';
 
@@ -30,4 +31,21 @@ export function notableModels({ models, consistency }: Pick<RunReport, 'models' 
     return names.length === 0 ? [] : [`${pluralize(names.length, singular, plural)} (${names.join(', ')})`];
   });
   return { shown: models.filter(isShown), rest: rest.join('; ') };
+}
+
+/** The models that readers look for besides a system's claim. */
+const commonModels: ReadonlySet<string> = new Set(['sequential', 'eventual']);
+
+/** Says whether a passing run satisfies sequential and eventual consistency. Leaves out a model that it has not decided. */
+export function describeCommonModels({ models, outcome, checks }: RunReport): readonly string[] {
+  const listModels = (verdict: boolean): readonly string[] =>
+    models.flatMap(({ model, valid }) => (commonModels.has(model) && valid === verdict ? modelNoun(model) : []));
+  const held = listModels(true);
+  const violated = listModels(false);
+  const subject = held.length === 0 ? 'The history' : 'It';
+  const sentences = [
+    ...(held.length === 0 ? [] : [`The history satisfies ${joinNames(held)}${qualifyHolding(checks)}.`]),
+    ...(violated.length === 0 ? [] : [`${subject} violates ${joinNames(violated)}, which no enforced claim requires.`]),
+  ];
+  return outcome.exitCode === 0 && sentences.length > 0 ? [sentences.join(' ')] : [];
 }

@@ -4,6 +4,7 @@ import { formatDuration } from '../src/core/time-format.ts';
 import { serviceLabel } from '../src/core/ids.ts';
 import { capitalize, formatCount, formatPercentFloor, pluralize } from '../src/core/format.ts';
 import { unmarkNumbers } from '../src/core/json.ts';
+import { nameFunction } from '../src/core/store-commands.ts';
 import { listUnreached } from '../src/core/observed/assertions.ts';
 import type {
   Counts,
@@ -17,9 +18,10 @@ import type {
 import type { RunSummary } from '../src/report/run-summary.ts';
 import { describeWatchCall } from './watch-labels.ts';
 
-/** Formats seeds as `seed 118`, `20 seeds from 1` or `20 seeds from 1, 3 of them failed`. */
+/** Formats seeds as `seed 118`, `no seed finished`, `20 seeds from 1` or `20 seeds from 1, 3 of them failed`. */
 export function formatSeeds({ first, count: seeds, failed }: RunSummary['seeds']): string {
-  if (seeds <= 1) return `seed ${first}`;
+  if (seeds === 0) return 'no seed finished';
+  if (seeds === 1) return `seed ${first}`;
   return `${formatCount(seeds)} seeds from ${first}${failed === 0 ? '' : `, ${formatCount(failed)} of them failed`}`;
 }
 
@@ -103,7 +105,7 @@ export function formatOperation(operation: Operation, limit = 40): string {
   const watchCall = describeWatchCall(operation);
   if (watchCall !== undefined) return `${operation.f} ${clip(printable(watchCall), 2 * limit)}`;
   const value = (one: Value): string => formatValue(one, isTransaction(operation) ? undefined : limit);
-  const label = phrase({ ...operation, f: clip(operation.f, limit) }, 'label', { value, key: formatKey });
+  const label = phrase({ ...operation, f: clip(nameFunction(operation.f), limit) }, 'label', { value, key: formatKey });
   return isTransaction(operation) ? clip(label, limit) : label;
 }
 

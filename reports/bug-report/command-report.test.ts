@@ -33,7 +33,7 @@ const setupOf = (starts: readonly ReportedStart[], composeFiles: readonly string
   definingFiles: [...composeFiles, 'lists.mjs'],
 });
 
-const lines = ['n1> push a 1', '(stop n1)', '(start n1)', '(take dumps)'];
+const lines = ['n1> push a 1', '(stop n1)', '(start n1)', '(read all data)'];
 const format = (steps: Partial<CommandSteps>, more: Partial<Run> = {}): string =>
   formatCommandReport({ ...run, ...more }, { lines, ...steps });
 

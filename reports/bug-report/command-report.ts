@@ -128,7 +128,7 @@ function describeResult({ models, findings, incidents, outcome }: Run, { rule }:
 /** Explains the notation in the list of steps, such as `(kill n1)`, but only the terms that occur in it. */
 function explainSteps({ lines, notation }: CommandSteps): string {
   const terms = [
-    ['(take dumps', 'A dump is all data that a node returns, once it has stopped changing.'],
+    ['(read all data', 'Read all data from each node once it has stopped changing. The result is called a dump.'],
     ['(stop ', 'To stop a node, send it SIGTERM, and wait until it has exited.'],
     ['(kill ', 'To kill a node, send it SIGKILL.'],
     ['(power ', 'A power loss kills a node, and drops the writes that it has not synced.'],

@@ -78,7 +78,9 @@ const sectionLinks = (main: Markup): readonly Markup[] =>
 const brand = ({ runName }: PageContent): Markup =>
   runName === undefined
     ? html`<span class="brand">${logo}harness</span>`
-    : html`<a class="brand" title="All runs" ${linkInResults(runName, 'index.html')}>${logo}harness</a>`;
+    : html`<a class="brand" title="All runs" ${linkInResults(runName, 'index.html')}
+        >${logo}<span>harness</span><span class="back">‹ All runs</span></a
+      >`;
 
 const hash = (asset: string): string => `'sha256-${createHash('sha256').update(asset).digest('base64')}'`;
 

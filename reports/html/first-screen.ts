@@ -16,6 +16,8 @@ export interface ShownFailure {
   readonly evidence: Markup;
   /** The notes about the whole run. They follow the drawing, and are never shortened. Default: none. */
   readonly totals?: readonly Note[];
+  /** The path of the bug report in the run's folder, if it has one. */
+  readonly bugReport?: string | undefined;
 }
 
 export interface Note {
@@ -24,8 +26,17 @@ export interface Note {
 }
 
 /** The drawing may use the words that the text leaves over (see client/drawing/labels.ts). */
-export function firstScreen({ tone, headline, sentence, notes, evidence, totals = [] }: ShownFailure): Markup {
-  let used = countWords([headline, ...notes.map(({ label }) => label)].join(' '));
+export function firstScreen({
+  tone,
+  headline,
+  sentence,
+  notes,
+  evidence,
+  totals = [],
+  bugReport,
+}: ShownFailure): Markup {
+  const link = bugReport === undefined ? '' : 'Bug report';
+  let used = countWords([headline, link, ...notes.map(({ label }) => label)].join(' '));
   const fit = (text: string, limit: number): Content => {
     const [shown, rest] = splitText(text, limit);
     used += countWords(shown) + Number(rest !== '');
@@ -51,6 +62,7 @@ export function firstScreen({ tone, headline, sentence, notes, evidence, totals 
     >
       ${evidence}
     </article>
+    ${bugReport !== undefined && html`<p class="bug-report"><a href="${bugReport}">${link}</a></p>`}
     ${totals.length > 0 && html`<dl class="notes totals">${totals.map((note) => noteItem(note.label, note.text))}</dl>`}
   </section>`;
 }

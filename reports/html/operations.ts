@@ -28,6 +28,8 @@ export interface ShownHistory {
   readonly all: WholeRun;
   /** The number of commands, if the workload is `commands`. */
   readonly commands?: number | undefined;
+  /** Whether the commands are races. */
+  readonly hasRaces?: boolean;
   readonly orders: OrderSource;
   /**
    * The time intervals of the violations. If not all operations fit in the page, operations in these intervals take
@@ -57,6 +59,7 @@ export function operationsSection(
   const shown: ShownHistory = {
     all,
     commands: run.commandTally?.counts.commands,
+    hasRaces: run.commandTally?.counts.races !== undefined,
     orders: runOrderSource(run, operationsIn(history), all.operations.f.names.includes('txn')),
     windows: incidents.map(({ window: { from, to } }) => ({ from: from / 1e9, to: to / 1e9 })),
     counterexamples: incidents.flatMap(({ evidence }) =>
@@ -89,13 +92,15 @@ export function historySection(shown: ShownHistory, budget: Budget = pageBudget)
   </section>`;
 }
 
-function introduction({ shown, isComplete }: Fitted, { all, commands }: ShownHistory): string {
+function introduction({ shown, isComplete }: Fitted, { all, commands, hasRaces }: ShownHistory): string {
   const { concurrency } = all;
   const total = all.operations.length;
   if (total === 0) return 'There is nothing to list.';
   const lines =
     concurrency > maxClients ? '' : ' The vertical lines in the list show which operations were concurrent.';
   const order = `in invocation order.${lines}`;
+  if (shown === total && hasRaces === true)
+    return 'Each row repeats one race several times. A race is unexplained if it had a result that no serial order gives. harness then tries to shrink it, with a row for each attempt, and confirms the smallest one. Select a row to see its replies and its data.';
   if (shown === total && commands !== undefined)
     return `${pluralize(commands, 'command')} and the dumps between them, in invocation order. Select a row to see all of it.`;
   if (shown === total) return `${total === 1 ? '' : 'All '}${pluralize(total, 'operation')} ${order}`;
@@ -119,7 +124,9 @@ function card(shown: ShownHistory, packed: string, { characters }: Budget): Mark
     <div class="card operations noprint" data-operations hidden>
       ${filters(
         tones.stale !== null,
-        all.operations.marked.some((one) => (one & flags.rejected) !== 0),
+        (['rejected', 'unexplained'] as const).filter((flag) =>
+          all.operations.marked.some((one) => (one & flags[flag]) !== 0),
+        ),
       )}
       ${timeline} ${rows(all)} ${marks(tones)}
     </div>
@@ -127,7 +134,7 @@ function card(shown: ShownHistory, packed: string, { characters }: Budget): Mark
     ${packedElement('data-orders', packOrders(orders, orderCharacters + Math.min(characters - packed.length, 1e6)))}`;
 }
 
-const filters = (hasStale: boolean, hasRejected: boolean): Markup =>
+const filters = (hasStale: boolean, others: readonly (keyof typeof flags)[]): Markup =>
   html`<div class="filters" role="search" aria-label="Filter operations">
     <input class="field" type="search" data-field="text" aria-label="Search" placeholder="Search key, value, error" />
     <select class="field" data-field="process" aria-label="Process">
@@ -142,7 +149,7 @@ const filters = (hasStale: boolean, hasRejected: boolean): Markup =>
     <span class="switch" role="group" aria-label="Outcome" data-group="outcome">
       <button type="button" value="">Any</button>
       <button type="button" value="ok">ok</button>
-      ${hasRejected && html`<button type="button" value="rejected">rejected</button>`}
+      ${others.map((flag) => html`<button type="button" value="${flag}">${flag}</button>`)}
       <button type="button" value="fail">failed</button>
       <button type="button" value="info">indeterminate</button>
       ${hasStale && html`<button type="button" value="stale">stale</button>`}
@@ -210,6 +217,7 @@ function marks({ impossible, stale }: ShownHistory['tones']): Markup {
     ['fail', customMark('quiet', html`<path d="M2.5 5h5" />`)],
     ['info', mark('open')],
     ['stale', customMark(stale ?? 'quiet', html`<path d="M2 3.5h6L5 7.5z" />`)],
+    ['unexplained', mark('finding')],
     ['impossible', mark(impossible)],
   ];
   return html`<div hidden>${all.map(([outcome, shape]) => html`<span data-mark="${outcome}">${shape}</span>`)}</div>`;

@@ -20,6 +20,7 @@ import { type Tone, mark } from './marks.ts';
 import { modelsFold } from './models.ts';
 import { isInFolder } from './paths.ts';
 import { propertiesFold } from './properties.ts';
+import { shellCommand } from './shell-command.ts';
 import { shrinkageNote } from './shrinkage.ts';
 
 export function runSection(run: RunReport, history: readonly HistoryEvent[]): Markup {
@@ -31,7 +32,7 @@ export function runSection(run: RunReport, history: readonly HistoryEvent[]): Ma
   return html`<section id="run" aria-labelledby="run-title">
     <h2 id="run-title">Run</h2>
     <div class="command card" role="group" aria-label="Command to reproduce this run">
-      <span>Reproduce</span><code>${wrapFlags(run.command)}</code
+      <span>Reproduce</span><code>${shellCommand(run.command, new Map([[run.name, '']]))}</code
       ><button class="button noprint" type="button" data-copy>Copy</button>
     </div>
     ${shrinkageNote(run)} ${claimList(run)} ${figureList('Notes on the verdict', reasons.slice(0, 8))}
@@ -105,12 +106,6 @@ function foldedList(name: string, title: string, items: readonly Markup[]): Cont
     }
   </div>`;
 }
-
-/** Wraps each flag in a span, because browsers would otherwise break the line after its dashes. */
-const wrapFlags = (command: string): Content =>
-  command
-    .split(/(?<= )(--[a-z-]{1,30})(?= |$)/)
-    .map((part, at) => (at % 2 === 1 ? html`<span class="flag">${part}</span>` : html`<span>${part}</span>`));
 
 /** Lists the claimed models and the strongest other models that held. The fold of the models has the full list. */
 function claimList(run: RunReport): Content {

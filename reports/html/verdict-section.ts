@@ -4,8 +4,10 @@ import { capitalize } from '../../src/core/format.ts';
 import { describeCaveat } from '../../src/report/caveats.ts';
 import type { Incident } from '../../src/report/incident.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
+import { bugReportFile } from '../bug-report/bug-report.ts';
 import { describeAffectedCall, describeExtent, describeFailure, findCause } from '../failure-summary.ts';
 import { findDivergence } from '../incidents.ts';
+import { describeCommonModels } from '../notable-models.ts';
 import { describeOtherKind, describeOutages, describeTotalLoss, maxOutageText } from '../run-totals.ts';
 import { type Judged, type Verdict, getReasons, getVerdict } from '../verdict.ts';
 import { abridge, clip, serviceNamer } from '../wording.ts';
@@ -52,6 +54,7 @@ export function verdictSection(run: RunReport, history: readonly HistoryEvent[])
       sentence: named(describeFailure(incident)),
       notes: listNotes(incident, run).map(({ label, text }) => ({ label, text: named(text) })),
       evidence,
+      bugReport: run.files.find(({ path }) => path === bugReportFile)?.path,
       // A protocol or a program is debugged from its first incident, so its first screen shows nothing else.
       totals: (run.versions.store === undefined ? [] : listTotals(run)).map(({ label, text }) => ({
         label,
@@ -64,6 +67,7 @@ export function verdictSection(run: RunReport, history: readonly HistoryEvent[])
   return html`<section class="verdict" aria-labelledby="headline">
     <span class="pill ${tone}">${mark(tone)}${verdictLabel(run)}</span>
     <h1 id="headline">${headline}</h1>
+    ${describeCommonModels(run).map((text) => html`<p class="lede" data-models>${text}</p>`)}
     ${reasons.slice(0, maxReasons).map((reason) => html`<p class="lede">${named(reason)}</p>`)}
     ${reasons.length > maxReasons && html`<p class="sub">${reasons.length - maxReasons} more in results.json.</p>`}
     ${listTotals(run).map(({ label, text }) => html`<p class="lede" data-note="${label}"><strong>${capitalize(label)}:</strong> ${named(text)}</p>`)}

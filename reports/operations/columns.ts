@@ -3,10 +3,10 @@
  * same columns, so code that reads them runs both in Node and in the browser.
  */
 import { type Operation, type Value, printable } from 'knossos-ts';
-import { findRejection } from '../../src/core/store-commands.ts';
+import { findRejection, nameFunction } from '../../src/core/store-commands.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { formatOperation, clip, formatValue, formatKey, isTransaction } from '../wording.ts';
-import { formatCommandOperation, maxCommandText } from './command-texts.ts';
+import { describeUnexplained, formatCommandOperation, maxCommandText } from './command-texts.ts';
 
 /** Each column has one entry per operation, in invocation order. */
 export interface OperationColumns {
@@ -41,8 +41,11 @@ export interface NamedColumn {
 
 export const outcomes = ['ok', 'fail', 'info'] as const;
 
-/** `rejected` is a command that the store has answered with an error. Its outcome in the history is `ok`. */
-export const flags = { impossible: 1, stale: 2, rejected: 4 } as const;
+/**
+ * `rejected` is a command that the store has answered with an error, and `unexplained` is a race with a result that no
+ * serial order gives. The outcome of both in the history is `ok`.
+ */
+export const flags = { impossible: 1, stale: 2, rejected: 4, unexplained: 8 } as const;
 
 /** Whether a bit mask of `flags` marks an incorrect response. */
 export const isAnomalous = (marked: number): boolean => (marked & (flags.impossible | flags.stale)) !== 0;
@@ -79,8 +82,9 @@ export function toColumns(
     marked[index] =
       (marks.impossible.has(id) ? flags.impossible : 0) +
       (marks.stale.has(id) ? flags.stale : 0) +
-      (findRejection(operation) === undefined ? 0 : flags.rejected);
-    f.add(operation.f);
+      (findRejection(operation) === undefined ? 0 : flags.rejected) +
+      (describeUnexplained(operation) === undefined ? 0 : flags.unexplained);
+    f.add(nameFunction(operation.f));
     index++;
   }
   const id = numbers(operations, (one) => one.id);
@@ -118,7 +122,7 @@ export function toColumns(
     error(position) {
       const operation = operations[position] as Operation;
       return clip(
-        printable(errors.get(operation.id) ?? findRejection(operation) ?? ''),
+        printable(errors.get(operation.id) ?? findRejection(operation) ?? describeUnexplained(operation) ?? ''),
         commandTexts === undefined ? 200 : maxCommandText,
       );
     },

@@ -73,7 +73,13 @@ export function rateCaption({ counts, faults, outages }: Pick<RunReport, 'counts
 /** A period without a successful operation is called an outage if it lasts at least this many nanoseconds. */
 const minOutage = 2e8;
 
-const plurals: { readonly [f: string]: string | undefined } = { read: 'reads', write: 'writes' };
+const plurals: { readonly [f: string]: string | undefined } = {
+  read: 'reads',
+  write: 'writes',
+  command: 'commands',
+  dump: 'dumps',
+  preparation: 'the preparation',
+};
 const plural = (f: string): string => plurals[f] ?? `${f} operations`;
 
 /** Returns the sorted latencies of the successful operations that `isWanted` selects. */

@@ -39,3 +39,9 @@ export const gapLabel = (brief: Gap['brief']): string => (brief === 'not kept' ?
 /** Formats the reason for a gap, followed by the command that produces the missing result. */
 export const gapText = ({ sentence, repeat }: Pick<Gap, 'sentence' | 'repeat'>): string =>
   [printable(sentence), ...(repeat === null ? [] : [`continue: ${printable(repeat)}`])].join('\n');
+
+/** Whether the record is that of a search which had not ended when the record was written. */
+export const isCutOff = ({ command, isOpen }: Pick<CommandRecord, 'command' | 'isOpen'>): boolean =>
+  command === 'explore' && isOpen === true;
+
+export const cutOffText = 'This search has not ended: it was killed, or is still running.';

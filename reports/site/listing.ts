@@ -3,7 +3,7 @@ import { type Change, findChanges } from '../../src/report/changes.ts';
 import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
 import { verdictTone, verdictLabel } from '../html/verdict-section.ts';
 import type { Tone } from '../html/marks.ts';
-import { listNotRun } from '../rows/gaps.ts';
+import { isCutOff, listNotRun } from '../rows/gaps.ts';
 import { isScriptRow } from '../rows/summary.ts';
 import { isExpectedFailure, newFailuresFirst } from '../rows/known.ts';
 
@@ -24,6 +24,8 @@ export interface ListedRow {
   readonly command: string;
   /** The URLs of the other runs in this row. */
   readonly others: readonly string[];
+  /** Whether the row is that of a search which had not ended when its record was written. */
+  readonly isCutOff: boolean;
 }
 
 export interface ListedCommand {
@@ -58,7 +60,9 @@ export function buildListing(
       const change = changes.get(row);
       // An entry is judged by its state, even if its script has a planted bug.
       const shown = row.entry === undefined ? row : { ...row, bug: null };
-      return change === undefined ? [] : [listedRow(shown, change, hasPage, replayCommand)];
+      return change === undefined
+        ? []
+        : [{ ...listedRow(shown, change, hasPage, replayCommand), isCutOff: isCutOff(record) }];
     });
     if (rows.length + record.skipped.length + listNotRun(record).length > 0) commands.push({ record, rows });
   }
@@ -70,7 +74,7 @@ function listedRow(
   change: Change,
   hasPage: (folder: string) => boolean,
   replayCommand: (folder: string) => string,
-): ListedRow {
+): Omit<ListedRow, 'isCutOff'> {
   const judged = { outcome: row, plan: row, planCommand: isScriptRow(row) ? row.plan : undefined };
   const pageUrl = (folder: string): readonly string[] =>
     isRun(folder) && hasPage(folder) ? [`${folder}/index.html`] : [];
@@ -87,6 +91,10 @@ function listedRow(
     others: (row.others ?? []).flatMap(pageUrl),
   };
 }
+
+/** Returns the time at which a row's runs had ended, in ISO 8601 format. A search may find its failure hours after its start. */
+export const endedAt = ({ startedAt, seconds }: RunSummary): string =>
+  new Date(Date.parse(startedAt) + 1000 * seconds).toJSON() ?? startedAt;
 
 /**
  * Whether a path names a run in the results folder. Paths are validated before they become links, because records may

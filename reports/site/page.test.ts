@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
 import { night, recordOf, rowOf, shrunkOf } from '../../src/report/testing/rows.ts';
+import { summarizeRun } from '../rows/summary.ts';
 import { attacks } from '../testing/hostile.ts';
+import { valid } from '../testing/runs.ts';
 import { type StrictElement, byClass, elements, parseStrictly, textOf } from '../testing/strict-html.ts';
 import { buildListing } from './listing.ts';
 import { indexPage } from './page.ts';
@@ -92,8 +94,8 @@ test('new failures come first, then ongoing failures, recoveries and drifts', ()
   ]);
   expect(headline(root)).toBe('2 tests fail, 1 of them new.');
   expect(byClass(root, 'ul', 'notable')[0]?.children.map((item) => textOf(item).replace(/ \.\/bin.*$/, ''))).toEqual([
-    'raft × partition linearizability violated new sim · seed 1 · 11 Jan 2027, 02:00 UTC',
-    'raft × kill linearizability violated 2 times in a row since 10 Jan sim · seed 1 · 11 Jan 2027, 02:00 UTC',
+    'raft × partition linearizability violated new sim · seed 1 · ended 11 Jan 2027, 02:00 UTC',
+    'raft × kill linearizability violated 2 times in a row since 10 Jan sim · seed 1 · ended 11 Jan 2027, 02:00 UTC',
     expect.stringMatching(/^craq × partition linearizability holds recovered Last failure /),
     'craq × kill linearizability holds throughput 9.5/s, usually 95.0/s',
   ]);
@@ -246,3 +248,25 @@ test.each(['test', 'matrix'] as const)(
     expect(commands(read(records, false))).toEqual([records[0]!.rows[0]!.repeat]);
   },
 );
+
+test('a cell that passed shows how the writes fared, and the warnings of its run', () => {
+  const row = summarizeRun({ ...valid().run, caveats: [{ kind: 'invisible-stale-read' }] });
+  const root = read([recordOf(1, [row], 'matrix')]);
+  expect([...texts(root, 'div', 'result'), ...texts(root, 'ul', 'list')]).toMatchInlineSnapshot(`
+    [
+      "linearizability holds 1 warning below availability 93.8% 3,207 of 3,215 reads 408 of 639 writes recovery 1.2 s",
+      "raft × partition,kill,pause linearizability holds A stale read could hardly have shown: no cut-off node was asked for a key that had been written since the cut.",
+    ]
+  `);
+});
+
+test('the failure that ended last comes first and is marked, even if its search started first', () => {
+  const search = recordOf(1, [cell('raft', 'all', { exitCode: 1, seconds: 3 * 86_400 })], 'explore');
+  const root = read([{ ...search, isOpen: true }, recordOf(2, [cell('craq', 'kill', { exitCode: 1 })], 'explore')]);
+  expect(texts(root, 'li', 'bad')).toMatchInlineSnapshot(`
+    [
+      "raft × all linearizability violated new This search has not ended: it was killed, or is still running. sim · seed 1 · ended 4 Jan 2027, 02:00 UTC · the newest failure ./bin/harness test --system raft --nemesis partition --env sim --seed 1 Copy",
+      "craq × kill linearizability violated new sim · seed 1 · ended 2 Jan 2027, 02:00 UTC ./bin/harness test --system raft --nemesis partition --env sim --seed 1 Copy",
+    ]
+  `);
+});

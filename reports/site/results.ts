@@ -9,13 +9,14 @@ import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts'
 import { defineFigure, faultFigures, listMeasured } from '../rows/fault-figures.ts';
 import { mark, faultClass } from '../html/marks.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
+import { shellCommand } from '../html/shell-command.ts';
 import { formatSentence } from '../rows/brief.ts';
-import { groupGaps, listNotRun } from '../rows/gaps.ts';
+import { cutOffText, groupGaps, listNotRun } from '../rows/gaps.ts';
 import { describeAnomalyChange, formatRunSize, shrunkTo } from '../shrinkage.ts';
 import { formatDate, formatSeeds, formatVersion } from '../wording.ts';
 import { changeBadge } from './change-badge.ts';
 import { filterAttributes } from './filter.ts';
-import type { ListedCommand, ListedRow, Listing } from './listing.ts';
+import { type ListedCommand, type ListedRow, type Listing, endedAt } from './listing.ts';
 import { hasPassed, knownLines } from '../rows/known.ts';
 
 /** A `featured` failure is explained at the top of the page, and appears here only as a cell of its matrix. */
@@ -103,7 +104,7 @@ function matrix({ record, rows }: ListedCommand, featured: ReadonlySet<ListedRow
             ({ titles, sentence, repeat }) =>
               html`<li>
                 <b>${titles.join('; ')}</b> ${record.isOpen === true ? stillRunningText : sentence}
-                ${repeat !== null && html`<code>${repeat}</code>`}
+                ${repeat !== null && html`<code>${shellCommand(repeat, new Map())}</code>`}
               </li>`,
           )}
         </ul>
@@ -137,15 +138,26 @@ const explanation = (one: ListedRow): Content => [
     html`<p>${formatSentence(one.row)}</p>
       ${shrinkage(one)}`,
   rowNotes(one),
-  one.row.sentence !== null && one.row.exitCode !== 0 && html`<p class="sub"><code>${one.command}</code></p>`,
+  one.row.sentence !== null &&
+    one.row.exitCode !== 0 &&
+    html`<p class="sub"><code>${rowCommand(one.command, one)}</code></p>`,
   keepCommand(one),
 ];
 
-export const rowNotes = ({ row }: ListedRow): Content =>
-  [...knownLines(row), ...(row.notes ?? [])].map((line) => html` <p class="sub">${line}</p> `);
+/** Renders a command that may name the row's run or its shrunk run. */
+export function rowCommand(command: string, { row }: ListedRow): Content {
+  const runs = [row.folder, row.shrunk?.folder].flatMap((name) => name ?? []);
+  return shellCommand(command, new Map(runs.map((name) => [name, name])));
+}
 
-export const keepCommand = ({ row }: ListedRow): Content =>
-  row.keep !== undefined && html`<p class="sub">To keep this failure: <code>${row.keep}</code></p>`;
+export const rowNotes = ({ row, isCutOff }: ListedRow): Content =>
+  [...(isCutOff ? [cutOffText] : []), ...knownLines(row), ...(row.notes ?? [])].map(
+    (line) => html` <p class="sub">${line}</p> `,
+  );
+
+export const keepCommand = (one: ListedRow): Content =>
+  one.row.keep !== undefined &&
+  html`<p class="sub">To keep this failure: <code>${rowCommand(one.row.keep, one)}</code></p>`;
 
 export const shrinkage = ({ row, original }: ListedRow): Content =>
   row.shrunk !== undefined &&
@@ -167,7 +179,7 @@ const runsTable = (commands: readonly ListedCommand[]): Markup =>
           <th scope="col">Run</th>
           <th scope="col">Operations</th>
           ${faultFigures.map(({ name }) => html`<th scope="col">${capitalize(name)}</th>`)}
-          <th scope="col">Time</th>
+          <th scope="col">Ended</th>
         </tr>
       </thead>
       <tbody>
@@ -200,7 +212,7 @@ function runRow(one: ListedRow): Markup {
         ${value ?? '–'}${(details?.(row.figures) ?? []).map((detail) => html`<small>${detail}</small>`)}
       </td>`;
     })}
-    <td data-label="Time">${timePart(row.startedAt).replace(' UTC', '')}</td>
+    <td data-label="Ended">${timePart(endedAt(row)).replace(' UTC', '')}</td>
   </tr>`;
 }
 

@@ -9,8 +9,8 @@ import { type Tone, mark } from '../html/marks.ts';
 import { formatDate } from '../wording.ts';
 import { changeBadge } from './change-badge.ts';
 import { filterAttributes, filterBar } from './filter.ts';
-import type { ListedRow, Listing } from './listing.ts';
-import { describeRun, keepCommand, otherRuns, rowNotes, shrinkage } from './results.ts';
+import { type ListedRow, type Listing, endedAt } from './listing.ts';
+import { describeRun, keepCommand, otherRuns, rowCommand, rowNotes, shrinkage } from './results.ts';
 import { hasPassed, isExpectedFailure, toleratedLines } from '../rows/known.ts';
 
 /** A plan is left out of the summary if it last ran more than this many days before the newest run. */
@@ -50,19 +50,26 @@ function urgency({ tone, change, row }: ListedRow): number | null {
   return hasNewFailure(row) ? 9 : 10;
 }
 
+const compareEnds = (one: ListedRow, other: ListedRow): number =>
+  Date.parse(endedAt(one.row)) - Date.parse(endedAt(other.row));
+
+/** Returns the most urgent rows first, and among those the row that ended last. */
 export const needingAttention = (latest: readonly ListedRow[]): readonly ListedRow[] =>
   latest
     .flatMap((one) => {
       const at = urgency(one);
       return at === null ? [] : [{ one, at }];
     })
-    .toSorted((one, other) => one.at - other.at)
+    .toSorted((one, other) => one.at - other.at || compareEnds(other.one, one.one))
     .map(({ one }) => one);
 
 export function statusSection(listing: Listing): Markup {
   const latest = recentPlans(listing);
   const notable = needingAttention(latest);
   const { tone, headline } = buildHeadline(latest, listing);
+  const failures = notable.filter(({ row }) => row.exitCode === 1);
+  const [last, previous] = failures.toSorted(compareEnds).toReversed();
+  const newest = last && previous && compareEnds(last, previous) > 0 ? last : undefined;
   const hasSameTitle = (one: ListedRow): boolean =>
     latest.some((other) => other !== one && other.row.title === one.row.title);
   return html`<section class="verdict" aria-labelledby="headline">
@@ -73,7 +80,7 @@ export function statusSection(listing: Listing): Markup {
     ${
       notable.length > 0 &&
       html`<ul class="notable card" data-group aria-label="Needs attention">
-        ${notable.slice(0, maxNotable).map((one) => notableItem(one, lastFailure(one, listing), hasSameTitle(one)))}
+        ${notable.slice(0, maxNotable).map((one) => notableItem(one, lastFailure(one, listing), hasSameTitle(one), one === newest))}
       </ul>`
     }
     ${notable.length > maxNotable && html`<p class="sub">${pluralize(notable.length - maxNotable, 'more test')} below.</p>`}
@@ -178,9 +185,9 @@ function lastFailure({ change }: ListedRow, { commands }: Listing): ListedRow | 
 
 /**
  * Renders a plan that needs attention. `hasSameTitle` means that another plan has the same title, in which case the
- * options are shown too.
+ * options are shown too. `isNewest` marks the latest of several failures.
  */
-function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle: boolean): Markup {
+function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle: boolean, isNewest: boolean): Markup {
   const { row, tone, page } = one;
   const { during } = row.shrunk ?? row;
   return html`<li class="${tone}" ${filterAttributes(one)}>
@@ -194,18 +201,21 @@ function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle
       ${during !== null && html`<p class="sub">Context: ${during}</p>`}
       ${
         row.exitCode !== 0 &&
-        html`<p class="sub">${describeRun(row)} · ${formatDate(row.startedAt)}</p>
+        html`<p class="sub">
+            ${describeRun(row)} · ended
+            ${formatDate(endedAt(row))}${isNewest && html` · <strong>the newest failure</strong>`}
+          </p>
           ${shrinkage(one)} ${otherRuns(one)}`
       }
       ${
         before !== undefined &&
         html`<p class="sub">
           ${before.page === null ? 'Last failure' : html`<a href="${before.page}">Last failure</a>`} on
-          ${formatDate(before.row.startedAt)}: ${before.row.brief}. ${formatSentence(before.row)}
+          ${formatDate(endedAt(before.row))}: ${before.row.brief}. ${formatSentence(before.row)}
         </p>`
       }
       ${drifts(one)} ${row.exitCode === 0 && hasSameTitle && html`<p class="sub"><code>${row.plan}</code></p>`}
-      ${row.exitCode !== 0 && html`<p class="repeat"><code>${one.command}</code><button class="button noprint" type="button" data-copy>Copy</button></p>`}
+      ${row.exitCode !== 0 && html`<p class="repeat"><code>${rowCommand(one.command, one)}</code><button class="button noprint" type="button" data-copy>Copy</button></p>`}
       ${keepCommand(one)}
     </div>
   </li>`;

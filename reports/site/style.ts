@@ -117,6 +117,9 @@ const statusStyle: string = css`
   .notable b {
     font-size: 14px;
   }
+  .flag {
+    white-space: nowrap;
+  }
   .notable .repeat {
     display: flex;
     gap: 10px;

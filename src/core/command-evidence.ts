@@ -37,6 +37,8 @@ export interface RaceEvidence {
   readonly isScheduled: boolean;
   /** The steps of all sessions, in the order in which they were sent. */
   readonly steps: readonly RaceStep[];
+  /** The store's data after the setup, with one line for each object. Missing if the history does not have it. */
+  readonly initialData?: readonly string[];
   /** The store's data after the race, with one line for each object. */
   readonly data: readonly string[];
   /**
@@ -61,6 +63,10 @@ export interface RaceStep {
   readonly session: number;
   /** The label of the step's command in `orders`, such as `A2` for the second command of session A. */
   readonly label: string;
+  /**
+   * When the step was sent and answered, on a logical clock. In a fixed interleaving, both are the step's position.
+   */
+  readonly span: readonly [sent: number, answered: number];
   readonly text: string;
   /** Empty if the step has no reply of its own. */
   readonly reply: string;

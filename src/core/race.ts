@@ -213,6 +213,8 @@ export type RaceRecord = {
   /** The distinct results of the race, each with the number of repetitions that gave it. */
   readonly results: readonly (RaceRun & { readonly count: number })[];
   readonly serialRuns: readonly SerialRun[];
+  /** The data after the setup, for the report. Set in the stage `confirm`. */
+  readonly initial?: RaceData;
   /** Set if the same serial order gave different results. It says what differed. */
   readonly variation?: string;
   /** Set if the time was up before the serial orders had run as often as needed. */

@@ -16,6 +16,15 @@ export const readDump = 'readDump';
 
 export const commandFunctions: readonly string[] = [describeCommands, runCommand, readDump];
 
+const displayNames: ReadonlyMap<string, string> = new Map([
+  [describeCommands, 'preparation'],
+  [runCommand, 'command'],
+  [readDump, 'dump'],
+]);
+
+/** Returns the name of a history's function for pages and messages. The three above occur in no user's definition. */
+export const nameFunction = (f: string): string => displayNames.get(f) ?? f;
+
 /**
  * The logical data of one node, by object and facet. An object is a key, a table or a user, and a facet is a part of it,
  * such as `rows` or `expiry`. Lists are compared in order, so sort a list whose order has no meaning.

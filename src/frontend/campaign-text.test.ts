@@ -1,3 +1,6 @@
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { judgeExploration } from '../campaigns/explore/exploration.ts';
 import { batchReport } from '../campaigns/seeds/batch.ts';
@@ -70,7 +73,6 @@ describe('the output of explore', () => {
       "✗ Seed 2: Raft violated linearizability.
         incident    Process 0 read a stale value from n1.
         replay      harness replay store/raft/run
-        report      store/raft/run/index.html
       Ran 2 of 1,000 seeds in 2.50 s: 1 valid, 1 violated; 100.0% of 20 operations succeeded. Add --verbose for statistics."
     `);
   });
@@ -84,7 +86,6 @@ describe('the output of explore', () => {
         cause       The failure needs a kill of n1.
         shrunk      from 70 faults and 270 operations to 1 fault and 2 operations
         replay      harness replay store/raft/small
-        report      store/raft/small/index.html
       Ran 2 seeds in 2.50 s: 1 valid, 1 violated; 100.0% of 20 operations succeeded. Add --verbose for statistics."
     `);
   });
@@ -94,7 +95,6 @@ describe('the output of explore', () => {
       "✗ Seed 2: Raft violated linearizability.
         incident    Process 0 read a stale value from n1.
         replay      harness replay store/raft/run
-        report      store/raft/run/index.html
 
       ✗ Seed 3: Raft crashed.
         incident    n2 crashed:
@@ -112,7 +112,6 @@ describe('the output of explore', () => {
       "✗ Seed 2: Raft violated linearizability.
         incident    Process 0 read a stale value from n1.
         replay      harness replay store/raft/run
-        report      store/raft/run/index.html
         similar     29 more seeds: 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, ... (--json lists every failure)
 
       ✗ Seed 32: Raft violated linearizability.
@@ -142,7 +141,6 @@ describe('the output of explore', () => {
         "✗ Seed 2: Raft violated linearizability.
           incident    Process 0 read a stale value from n1.
           replay      harness replay store/raft/run
-          report      store/raft/run/index.html
           repeat      harness test --system raft --rate 180 --env sim --seed 2
 
         ✗ Seed 3: Raft crashed.
@@ -184,4 +182,20 @@ it('warns about a run that was not saved, and about a rerun with a different tra
       ],
     ]
   `);
+});
+
+it('names the page of a saved failure only if it has been written', () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'saved-'));
+  const page = join(folder.path, 'index.html');
+  const saved = new Map([[2, { path: folder.path, cause: null }]]);
+  expect(output([violated], { saved })).not.toContain(page);
+  writeFileSync(page, '');
+  expect(output([violated], { saved })).toContain(`report      ${page}`);
+});
+
+it('counts a rejected command as answered, and not as a failed operation', () => {
+  const counts = { ok: 71, fail: 0, info: 0, rejected: 57 };
+  expect(output([fakeSeedResult(1, { counts })])).toContain(
+    '100.0% of 71 operations were answered, including 57 rejected commands',
+  );
 });

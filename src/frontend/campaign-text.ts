@@ -5,7 +5,6 @@ import { printable } from 'knossos-ts';
 import {
   type Row,
   bugReportFile,
-  countSuccesses,
   listOutcomes,
   statusMark,
   formatVersion,
@@ -181,7 +180,7 @@ function formatFailure(failure: SeedResult, details: ExplorationDetails, hasSumm
     return [
       ...formatSavedFailure(saved, runCommand),
       ...output,
-      ...(verbose ? [field('original', `${saved.path}/index.html`), field('repeat', fullCommand(seed))] : []),
+      ...(verbose ? [...formatPagePath(saved.path, 'original'), field('repeat', fullCommand(seed))] : []),
     ];
   // `reasons` lists only findings, so take the explanation of a violation from the saved run.
   const violation = kind === 'violated' && saved?.cause != null ? [printable(saved.cause)] : [];
@@ -237,8 +236,14 @@ const formatShrunkRun = (
 
 const formatLinks = (path: string, runCommand: RunCommandFormat, isUnfinished = false): readonly string[] => [
   field('replay', runCommand('replay', path)),
-  field('report', isUnfinished ? 'not written; the replay writes one' : `${path}/index.html`),
+  ...(isUnfinished ? [field('report', 'not written; the replay writes one')] : formatPagePath(path)),
 ];
+
+/** Returns a line with the path of a run's page. Returns none if the page was not written, as on a full disk. */
+export function formatPagePath(runFolder: string | undefined, label = 'report'): readonly string[] {
+  const path = `${runFolder}/index.html`;
+  return runFolder !== undefined && existsSync(path) ? [field(label, path)] : [];
+}
 
 function formatExplorationStatistics({
   exploration,
@@ -337,12 +342,15 @@ export const formatSeedRate = (perSecond: number): string => `${perSecond.toFixe
 
 const countSeeds = ({ kinds }: BatchReport): number => Object.values(kinds).reduce((sum, seeds) => sum + seeds, 0);
 
-/** For example `97.1% of 5,852 operations succeeded`. */
+/** For example `97.1% of 5,852 operations succeeded`. A store that rejects a command has served it too. */
 function formatSuccessRate({ counts }: BatchReport): string {
   const total = counts.ok + counts.fail + counts.info;
-  return total === 0
-    ? 'no operations'
-    : `${formatPercentFloor(countSuccesses(counts) / total)} of ${pluralize(total, 'operation')} succeeded`;
+  if (total === 0) return 'no operations';
+  const rate = `${formatPercentFloor(counts.ok / total)} of ${pluralize(total, 'operation')}`;
+  const { rejected = 0 } = counts;
+  return rejected === 0
+    ? `${rate} succeeded`
+    : `${rate} were answered, including ${pluralize(rejected, 'rejected command')}`;
 }
 
 /** For example `11 valid, 1 violated`. */

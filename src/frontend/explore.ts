@@ -41,7 +41,7 @@ import {
   type ExploreRecording,
   fullCommandOf,
   recordExploration,
-  recordOpenShard,
+  recordOpenSearch,
 } from './records/record-exploration.ts';
 import { withNodes } from './nodes.ts';
 import { placeProgram, placeSystems } from './placement.ts';
@@ -155,7 +155,7 @@ async function observe(view: View, signal: AbortSignal): Promise<Observer<Explor
         );
       } else if (event.type === 'attempt-started') {
         if (!event.isResumed && shard !== undefined) supersedeShard(store, shard, view.workFlags);
-      } else if (event.type === 'failure-saved') recordOpenShard(view, event.result);
+      } else if (event.type === 'failure-saved') recordOpenSearch(view, event.result);
       else if (event.type === 'judged') printVerdict(view, event);
       else show(event);
     },

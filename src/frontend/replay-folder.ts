@@ -17,7 +17,7 @@ import type { ReplayArguments } from './options/saved-run-flags.ts';
 import { openPlacedRun } from './placement.ts';
 import { createCommandRows } from './records/row-reporters.ts';
 import type { Judgement, Result } from './result.ts';
-import { field } from './campaign-text.ts';
+import { field, formatPagePath } from './campaign-text.ts';
 import { showSeed } from './run-reports.ts';
 import { recordedOutcome, runResult } from './run-result.ts';
 import { showEvents } from './show-events.ts';
@@ -43,7 +43,7 @@ export async function showFolderReplay(folder: string, options: ReplayArguments,
     replayFolder(opened, scriptless, options, observer, signal),
   );
   for (const { row, run, account } of replays) {
-    const report = run?.folder == null ? [] : [field('report', `${run.folder.path}/index.html`)];
+    const report = formatPagePath(run?.folder?.path);
     const tried = account === undefined ? [] : [field('tried', account)];
     rows.print([`${statusMark(row)} ${describeRow(row)}`, ...tried, ...report].join('\n'));
     rows.add(row);

@@ -36,6 +36,7 @@ import {
   field,
   formatKeep,
   formatBugReportPath,
+  formatPagePath,
   formatSavedFailure,
   formatVerdict,
   locateShrunkRun,
@@ -99,15 +100,18 @@ async function runSweep(view: View, signal: AbortSignal): Promise<Result> {
   return { ...runResult(recordedOutcome(outcome, record), run, setup.store), repeatCommand: row.repeat };
 }
 
-/** Saves the partial result of a running shard, so that `merge` can show its findings even if the shard is killed. */
-function recordOpenShard(view: View, result: SweepResult): void {
+/** Saves the partial result of a running sweep, so that `runs` and `merge` can show its findings even if it is killed. */
+function recordOpenSearch(view: View, result: SweepResult): void {
   const { shard } = view.options;
-  if (shard === undefined) return;
   const outcome = judge(result, view.options);
-  // If the result still cannot be written when the shard ends, the error is reported then.
+  // If the result still cannot be written when the sweep ends, the error is reported then.
   ignoreErrors(() => {
-    writeResult(view, result);
-    view.rows.save(outcome.exitCode, (whole) => ({ ...whole, rows: [summarize(view, result, outcome)], shard }));
+    if (shard !== undefined) writeResult(view, result);
+    view.rows.save(outcome.exitCode, (whole) => ({
+      ...whole,
+      rows: [summarize(view, result, outcome)],
+      ...(shard && { shard }),
+    }));
   });
 }
 
@@ -211,7 +215,7 @@ async function observe(view: View): Promise<Observer<SweepEvent>> {
           ...campaignRemarks(event.test),
         ])
           announce(line);
-      } else if (event.type === 'finding-saved') recordOpenShard(view, event.result);
+      } else if (event.type === 'finding-saved') recordOpenSearch(view, event.result);
       else if (isStageEvent(event)) progress.show(event);
       else show(event);
     },
@@ -231,7 +235,7 @@ function formatResult(result: SweepResult, outcome: RunOutcome, { rows, terminal
     ].join('\n');
   }
   if (!result.hasBaselinePassed) {
-    const report = baseline.folder === null ? [] : [field('report', `${baseline.folder.path}/index.html`)];
+    const report = formatPagePath(baseline.folder?.path);
     const request = requestRows(baseline.report).map(([label, lines]) => field(label, lines.join('\n')));
     const bugReport = formatBugReportPath(baseline.folder?.path);
     return [formatVerdict({ outcome, failures: [] }), ...request, ...report, ...bugReport].join('\n');

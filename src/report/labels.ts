@@ -1,4 +1,5 @@
 /** Display names for identifiers that are stored in reports. */
+import { commandFunctions, nameFunction } from '../core/store-commands.ts';
 import { formatElapsed } from '../core/time-format.ts';
 
 const modelNouns: ReadonlyMap<string, string> = new Map([
@@ -38,6 +39,7 @@ const coverageLabels: ReadonlyMap<string, string> = new Map([
   ['served after healing', 'final reads served'],
   ['faults happened', 'faults injected'],
   ['faults proven', 'faults confirmed'],
+  ...commandFunctions.map((f) => [`${f} ok`, `${nameFunction(f)} ok`] as const),
 ]);
 
 /** Returns the label for a `CoverageItem.name`. */

@@ -8,12 +8,16 @@ export type Fields = { readonly [name: string]: unknown };
 export const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Throws a UsageError if `format`, which the file at `path` states, belongs to a newer version of harness. */
+/** Returns a message if `format`, which the file at `path` states, belongs to a newer version of harness. */
+export const describeNewer = (format: unknown, path: string): string | undefined =>
+  typeof format === 'number' && format > currentFormat
+    ? `${path} has format ${format}, but this version of harness reads formats up to ${currentFormat}. Install a newer version.`
+    : undefined;
+
+/** Throws the message of `describeNewer` as a UsageError. */
 export function refuseNewer(format: unknown, path: string): void {
-  if (typeof format === 'number' && format > currentFormat)
-    throw new UsageError(
-      `${path} has format ${format}, but this version of harness reads formats up to ${currentFormat}. Install a newer version.`,
-    );
+  const message = describeNewer(format, path);
+  if (message !== undefined) throw new UsageError(message);
 }
 
 /**

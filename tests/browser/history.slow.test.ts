@@ -68,14 +68,18 @@ describe('the history view', needs(whyNoBrowser), () => {
     await pages?.[Symbol.asyncDispose]();
   });
 
-  test('is in view when a copied URL has a filter', async () => {
-    const page = await open('run', '#run');
-    await page.getByLabel('Key', { exact: true }).selectOption({ label: 'key y' });
-    await expect.poll(() => query(page)).toBe('?key=y');
-    const { page: copy } = await pages.browser.visit(page.url());
-    await expect.poll(async () => (await copy.locator('[data-lanes]').boundingBox())?.y).toBeLessThan(900);
-    await Promise.all([page.close(), copy.close()]);
-  });
+  test.each(['#run', '#operation-0'])(
+    'is in view when a copied URL has a filter, after a visit to %s',
+    async (hash) => {
+      const page = await open('run', hash);
+      await page.getByLabel('Key', { exact: true }).selectOption({ label: 'key y' });
+      await expect.poll(() => query(page)).toBe('?key=y');
+      expect(new URL(page.url()).hash).toBe('');
+      const { page: copy } = await pages.browser.visit(page.url());
+      await expect.poll(async () => (await copy.locator('[data-lanes]').boundingBox())?.y).toBeLessThan(900);
+      await Promise.all([page.close(), copy.close()]);
+    },
+  );
 
   test('draws each operation on the lane of its process, and the points of the chosen key', async () => {
     const page = await open('run', '?key=x&theme=dark');

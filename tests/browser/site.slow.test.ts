@@ -41,6 +41,8 @@ const listing = buildListing(
 );
 const content = (isServed: boolean): string => indexPage({ listing, store: 'store', version: '0.1.0', isServed });
 
+const command = `harness replay /ci/store/${folder} --store /ci/store`;
+
 const raft: RunningTest = {
   title: 'raft × kill',
   about: 'local, seed 7',
@@ -57,10 +59,10 @@ let store: string;
 
 describe('the index page of a results folder', needs(whyNoBrowser), () => {
   beforeAll(async () => {
-    store = mkdtempSync(join(tmpdir(), 'harness-site-'));
+    store = mkdtempSync(join(tmpdir(), 'harness site-'));
     mkdirSync(join(store, folder), { recursive: true });
     const { run, history } = violated();
-    writeFileSync(join(store, folder, 'index.html'), pageOfRun({ ...run, name: folder }, history));
+    writeFileSync(join(store, folder, 'index.html'), pageOfRun({ ...run, name: folder, command }, history));
     for (const parent of ['', dirname(folder)]) symlinkSync(join(store, folder), join(store, parent, 'latest'));
     writeFileSync(join(store, 'index.html'), content(false));
     browser = await Browser.launch(executable ?? '');
@@ -109,6 +111,15 @@ describe('the index page of a results folder', needs(whyNoBrowser), () => {
     const { page } = await browser.visit(pathToFileURL(join(store, path, 'index.html')).href);
     await page.getByTitle('All runs').click();
     await expect.poll(() => page.url()).toBe(pathToFileURL(join(store, 'index.html')).href);
+    await page.close();
+  });
+
+  test('has pages whose commands name the folder where they are now', async () => {
+    const { page } = await browser.visit(pathToFileURL(join(store, folder, 'index.html')).href);
+    expect(await page.locator('.command code').innerText()).toBe(`harness replay '${join(store, folder)}'`);
+    await page.setViewportSize({ width: 390, height: 844 });
+    expect(await page.getByTitle('All runs').innerText()).toBe('‹ All runs');
+    expect((await page.getByTitle('All runs').boundingBox())?.height).toBeGreaterThanOrEqual(44);
     await page.close();
   });
 

@@ -144,7 +144,7 @@ test('a node that moves to another group and leads an old term causes a warning,
   );
   const summary = summaryText(report, { folder: null, colour: false, verbose: true });
   const rows = annotationRows({ ...runOperations(report, []), faults: [], incidents: [], end: 60 });
-  const page = String(runSection(report));
+  const page = String(runSection(report, []));
 
   expect(report.outcome.exitCode).toBe(0);
   expect(/ {2}groups {2}[^]*term 1 of <c>\./.exec(summary)?.[0]).toMatchInlineSnapshot(`

@@ -152,7 +152,6 @@ it.each([
   [`${shrunk}/test.json`, 'schema', `check ${shrunk}`],
   [`${shrunk}/script.json`, 'schema', `replay ${shrunk}/script.json`],
   [`${shrunk}/results.json`, 'schema', `logs ${shrunk}`],
-  ['runs/records/20270106T061558.445Z-0aa4.json', 'format', 'runs --store runs'],
   ['shard-1/parts/20270106T061604.253Z-cb58.json', 'schema', 'merge shard-1 shard-2'],
   ['failures/stale-read.json', 'schema', 'replay failures'],
 ])('%s is refused if it has a newer format', async (file, field, command) => {

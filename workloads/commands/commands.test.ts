@@ -122,11 +122,11 @@ test.each([
 test('a short script lists its commands, its faults and its quiet points', () => {
   expect(judge([...start, rejected(true), stop(), changed]).steps?.lines).toEqual([
     'n1> push a 1',
-    '(take dumps)',
+    '(read all data)',
     'n1> push a 1 (rejected: no)',
     '(stop n1)',
     '(start n1)',
-    '(take dumps)',
+    '(read all data)',
   ]);
 });
 

@@ -11,7 +11,7 @@ interface TimedStep {
   readonly at: number;
   readonly step: CommandStep;
   /**
-   * The step as a line of text, such as `(take dumps)`. Missing for the end of an `admin` fault, which has nothing to
+   * The step as a line of text, such as `(read all data)`. Missing for the end of an `admin` fault, which has nothing to
    * undo.
    */
   readonly line?: string;
@@ -32,7 +32,11 @@ export function listSteps(
   const timed = [
     ...commands.map((one) => fromCommand(syntax, one, nodes.length > 1, one === breach?.offending)),
     // Use the time at which a dump completed, because the client may first have waited for a fault to heal.
-    ...dumps.map(({ completedAt }): TimedStep => ({ at: completedAt, step: { type: 'dump' }, line: '(take dumps)' })),
+    ...dumps.map(({ completedAt }): TimedStep => ({
+      at: completedAt,
+      step: { type: 'dump' },
+      line: '(read all data)',
+    })),
     ...faults.flatMap(fromFault),
   ].toSorted((one, other) => one.at - other.at);
   const distinct = timed.filter(({ step }, index) => step.type !== 'dump' || timed[index - 1]?.step.type !== 'dump');

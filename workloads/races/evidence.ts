@@ -5,6 +5,7 @@ import { hasOrders, indexRuns } from '../../src/core/races/explain.ts';
 import { findError, findMismatch, findPrecedence, listInterleavings, listOrders } from '../../src/core/races/orders.ts';
 import {
   type Race,
+  type RaceData,
   type RaceRecord,
   type RaceRun,
   type Reply,
@@ -42,7 +43,7 @@ function listSteps(syntax: RaceSyntax, race: Race, { replies, spans }: RaceRun):
         index === commands.length - 1 && race.copies !== undefined ? ` (${race.copies} copies at once)` : '';
       return {
         ...own,
-        position: spans[index]![0],
+        span: spans[index]!,
         text: formatCommand(syntax, command) + copies,
         reply: formatReply(reply),
       };
@@ -50,12 +51,10 @@ function listSteps(syntax: RaceSyntax, race: Race, { replies, spans }: RaceRun):
     const values = 'value' in reply ? listStepReplies(reply) : [];
     return parts.map(({ text, position }, at) => {
       const refusal = !('value' in reply) && at === parts.length - 1 ? formatReply(reply) : '';
-      return { ...own, position, text, reply: values[at] ?? refusal };
+      return { ...own, span: [position, position] as const, text, reply: values[at] ?? refusal };
     });
   });
-  return steps
-    .toSorted((one, other) => one.position - other.position)
-    .map(({ session, label, text, reply }) => ({ session, label, text, reply }));
+  return steps.toSorted((one, other) => one.span[0] - other.span[0]);
 }
 
 type Miss = Omit<RaceEvidence['orders'][number], 'order'>;
@@ -118,6 +117,15 @@ function listMisses(
     .map((serial) => Object.assign({ order: serial.order.map((command) => labels[command]!) }, compare(serial)));
 }
 
+const listObjects = (data: RaceData): readonly string[] =>
+  Object.entries(data).map(([object, facets]) => `${object}: ${formatObject(facets)}`);
+
+/** Before a race during a fault, the data after the setup is recorded as a serial run without commands. */
+function describeInitialData({ initial, serialRuns }: RaceRecord): Pick<RaceEvidence, 'initialData'> {
+  const data = initial ?? indexRuns(serialRuns)({ order: [] })?.data ?? null;
+  return data === null ? {} : { initialData: listObjects(data) };
+}
+
 /** `required` are the refused commands that the listed orders must contain. */
 export const collectRaceEvidence = (
   syntax: RaceSyntax,
@@ -133,10 +141,8 @@ export const collectRaceEvidence = (
   sessions: race.sessions.map((_, session) => nameSession(session)),
   isScheduled: syntax.steps !== undefined,
   steps: listSteps(syntax, race, result),
-  data:
-    result.data === undefined
-      ? ['not read']
-      : Object.entries(result.data).map(([object, facets]) => `${object}: ${formatObject(facets)}`),
+  ...describeInitialData(record),
+  data: result.data === undefined ? ['not read'] : listObjects(result.data),
   orders: listMisses(syntax, race, record, result, required),
   ...rate,
 });

@@ -91,6 +91,7 @@ export interface PageDocument {
 export interface PageWindow {
   readonly document: PageDocument;
   readonly location: {
+    readonly protocol: string;
     readonly pathname: string;
     readonly search: string;
     hash: string;

@@ -66,11 +66,11 @@ function conditions(operations: OperationColumns, { process, key, f, outcome, te
 }
 
 function outcomeTest({ type, marked }: OperationColumns, outcome: Outcome): Test[1] {
-  if (outcome === 'impossible' || outcome === 'stale' || outcome === 'rejected') {
+  if (outcome !== 'ok' && outcome !== 'fail' && outcome !== 'info') {
     return (index) => ((marked[index] as number) & flags[outcome]) !== 0;
   }
   const wanted = outcomes.indexOf(outcome);
-  return (index) => type[index] === wanted && ((marked[index] as number) & flags.rejected) === 0;
+  return (index) => type[index] === wanted && ((marked[index] as number) & (flags.rejected | flags.unexplained)) === 0;
 }
 
 function searchText({ key, node, text, error, marked }: OperationColumns, index: number): string {

@@ -6,6 +6,7 @@ import { showHistory } from './history.ts';
 import { IncidentView } from './incident-view.ts';
 import { showMessages } from './messages/messages-view.ts';
 import { correctResultsLinks } from './results-links.ts';
+import { correctRunPaths } from './run-paths.ts';
 import { applyTheme } from './theme.ts';
 
 /** Initializes the page: theme, tooltips, Copy buttons, incidents, operations and plots. */
@@ -23,6 +24,7 @@ export class Page {
     applyTheme(page);
     enableCopyButtons(page);
     correctResultsLinks(page);
+    correctRunPaths(page);
     const tooltip: Tooltip = (element, lines) => this.#addTooltip(element, lines);
     const roots = [...page.document.querySelectorAll('[data-incident]')];
     const views = roots.map((root) => new IncidentView(page, root, tooltip));

@@ -5,7 +5,7 @@
 import { flags, outcomes } from '../../operations/columns.ts';
 import type { PageWindow } from './dom.ts';
 import { parseOperationId } from './go-to.ts';
-import type { Outcome } from './operation-filter.ts';
+import { type Outcome, inRange } from './operation-filter.ts';
 import { type ViewState, debounce } from './view-state.ts';
 
 /** Applies the URL to the state, and then updates the URL whenever the state changes. */
@@ -15,11 +15,12 @@ export function keepInAddress(page: PageWindow, state: ViewState): void {
   const write = (): void => {
     const { pathname, search, hash } = page.location;
     const query = formatQuery(search, state);
-    // When the filter changes, drop a fragment that points to another section. A copied URL should open at the filtered
-    // history.
-    const fragment = hasNewFilter && parseOperationId(hash) === null && hash !== '#operations' ? '' : hash;
+    // When the filter changes, drop a fragment that points to another section. Also drop one whose operation is no
+    // longer listed. A copied URL should open at the filtered history.
+    const isElsewhere = hasNewFilter && parseOperationId(hash) === null && hash !== '#operations';
+    const fragment = isElsewhere || linksToHidden(hash, state) ? '' : hash;
     hasNewFilter = false;
-    if (query !== search) page.history.replaceState(null, '', `${pathname}${query}${fragment}`);
+    if (query !== search || fragment !== hash) page.history.replaceState(null, '', `${pathname}${query}${fragment}`);
   };
   const writeSoon = debounce(page, write);
   state.subscribe((change) => {
@@ -30,13 +31,20 @@ export function keepInAddress(page: PageWindow, state: ViewState): void {
   page.addEventListener('popstate', writeSoon);
 }
 
+/** Whether the fragment names an operation that the filter or the time range hides. */
+function linksToHidden(hash: string, { run: { operations }, matching, range }: ViewState): boolean {
+  const index = operations.id.indexOf(parseOperationId(hash) ?? NaN);
+  return index !== -1 && !inRange(operations, matching, range).includes(index);
+}
+
 /**
  * Scrolls to the history if the URL's query string sets a filter, or to the plots if it sets only a time range. Does
- * nothing if the URL has a fragment. Call it once the views are drawn.
+ * nothing if the URL has a fragment that leads somewhere. Call it once the views are drawn.
  */
-export function revealQuery({ document, location }: PageWindow, { filter, range, whole }: ViewState): void {
+export function revealQuery({ document, location }: PageWindow, state: ViewState): void {
+  const { filter, range, whole } = state;
   const isFiltered = Object.values(filter).some((value) => value !== null && value !== '');
-  if (location.hash !== '' || (!isFiltered && range === whole)) return;
+  if ((location.hash !== '' && !linksToHidden(location.hash, state)) || (!isFiltered && range === whole)) return;
   const plots = isFiltered ? null : document.querySelector('#plots');
   (plots ?? document.querySelector('#operations'))?.scrollIntoView({ block: 'start' });
 }

@@ -5,7 +5,7 @@
 import type { RaceEvidence, RaceStep } from '../../../src/core/command-evidence.ts';
 import { describeRate, describeStart, formatOrder } from '../../race-text.ts';
 import { clip } from '../../wording.ts';
-import { type Markup, html } from '../markup.ts';
+import { type Content, type Markup, html } from '../markup.ts';
 
 /** The length at which the figure truncates commands and values. The history has them in full. */
 const maxLength = 400;
@@ -16,14 +16,45 @@ const block = (title: string, lines: readonly string[]): Markup =>
     <pre tabindex="0">${lines.length === 0 ? 'none' : lines.map((line) => [clip(line, maxLength), '\n'])}</pre>
   </div>`;
 
-const stepCell = ({ label, text, reply }: RaceStep): Markup =>
-  html`<td>
-    <b>${label}</b> <code>${clip(text, maxLength)}</code>
-    ${reply !== '' && html`<small>→ ${clip(reply, maxLength)}</small>`}
-  </td>`;
+/** A step with the rows that it covers, from `first` until before `end`. */
+interface PlacedStep extends RaceStep {
+  readonly first: number;
+  readonly end: number;
+}
 
-const lanes = (race: RaceEvidence): Markup =>
-  html`<div>
+/**
+ * Gives a row to each period between two events, so that steps which were in flight at once stand side by side. In a
+ * fixed interleaving, each step gets a row of its own.
+ */
+function placeSteps({ steps, isScheduled }: RaceEvidence): readonly PlacedStep[] {
+  if (isScheduled) return steps.map((step, first) => ({ ...step, first, end: first + 1 }));
+  const times = [...new Set(steps.flatMap(({ span }) => span))].toSorted((one, other) => one - other);
+  return steps.map((step) => {
+    const first = times.indexOf(step.span[0]);
+    return { ...step, first, end: Math.max(first + 1, times.indexOf(step.span[1])) };
+  });
+}
+
+/** `steps` are those of one session. A transaction stays open between its steps, and is drawn so. */
+function laneCell(steps: readonly PlacedStep[], row: number): Content {
+  const last = steps.findLast(({ first }) => first <= row);
+  if (last?.first === row) {
+    const { label, text, reply, end } = last;
+    return html`<td class="open" rowspan="${end - row}">
+      <b>${label}</b> <code>${clip(text, maxLength)}</code>
+      ${reply !== '' && html`<small>→ ${clip(reply, maxLength)}</small>`}
+    </td>`;
+  }
+  if (last !== undefined && row < last.end) return null;
+  const isOpen = steps.some(({ first, label }) => first > row && label === last?.label);
+  return html`<td class="${isOpen && 'open'}"></td>`;
+}
+
+function lanes(race: RaceEvidence): Markup {
+  const placed = placeSteps(race);
+  const sessions = race.sessions.map((_, index) => placed.filter(({ session }) => session === index));
+  const rows = Array.from({ length: Math.max(0, ...placed.map(({ end }) => end)) }, (_, row) => row);
+  return html`<div>
     <table class="dumps lanes">
       <thead>
         <tr>
@@ -31,16 +62,19 @@ const lanes = (race: RaceEvidence): Markup =>
         </tr>
       </thead>
       <tbody>
-        ${race.steps.map(
-          (step) =>
+        ${rows.map(
+          (row) =>
             html`<tr>
-              ${race.sessions.map((_, session) => (session === step.session ? stepCell(step) : html`<td></td>`))}
+              ${sessions.map((steps) => laneCell(steps, row))}
             </tr>`,
         )}
       </tbody>
     </table>
-    <p class="sub">${describeStart(race)} ${describeRate(race)}</p>
+    <p class="sub">
+      ${describeStart(race)} Time runs downward, and a box lasts from a command until its reply. ${describeRate(race)}
+    </p>
   </div>`;
+}
 
 const orderTable = ({ orders }: RaceEvidence): Markup =>
   html`<div>
@@ -69,6 +103,7 @@ const orderTable = ({ orders }: RaceEvidence): Markup =>
 
 export const raceFigure = (race: RaceEvidence): Markup =>
   html`<figure class="command-figure race-figure" data-command-figure>
-    ${race.setup.length > 0 && block('Setup', race.setup)} ${lanes(race)} ${race.orders.length > 0 && orderTable(race)}
-    ${block('Data after the race', race.data)}
+    ${race.setup.length > 0 && block('Setup', race.setup)}
+    ${race.initialData !== undefined && block('Data before the race', race.initialData)} ${lanes(race)}
+    ${race.orders.length > 0 && orderTable(race)} ${block('Data after the race', race.data)}
   </figure>`;

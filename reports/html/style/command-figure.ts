@@ -110,12 +110,23 @@ export const commandFigureStyle: string = css`
   }
   .race-figure .dumps :is(th, td) {
     padding-block: 3px;
+  }
+  .race-figure .dumps:not(.lanes) {
+    table-layout: auto;
+  }
+  .race-figure .dumps th {
+    overflow-wrap: normal;
+  }
+  .race-figure .dumps td {
     overflow-wrap: anywhere;
   }
   .race-figure .lanes :is(th, td) {
     border-left: 3px solid var(--line);
   }
-  .race-figure .lanes td:has(code) {
+  .race-figure .lanes tr {
+    height: 22px;
+  }
+  .race-figure .lanes .open {
     border-color: var(--ink-2);
     background: var(--sunk);
   }

@@ -199,8 +199,11 @@ export const drawingStyle: string = css`
   .order-figure .drawing svg {
     width: auto;
   }
-  .order-figure .scaled svg {
-    max-width: 100%;
+  /* On a narrow screen the picture scrolls, because its labels would become too small. */
+  @media print, (min-width: 1100px) {
+    .order-figure .scaled svg {
+      max-width: 100%;
+    }
   }
   .order-figure .box rect {
     fill: color-mix(in srgb, var(--c) 14%, var(--card));

@@ -36,6 +36,9 @@ export const frameStyle: string = css`
     fill: var(--bad);
     stroke: none;
   }
+  .brand .back {
+    display: none;
+  }
   .crumb {
     color: var(--ink-3);
     font-size: 13px;
@@ -110,9 +113,14 @@ export const frameStyle: string = css`
     }
   }
   @media screen and (max-width: 480px) {
-    .brand {
-      gap: 0;
-      font-size: 0;
+    a.brand > * {
+      display: none;
+    }
+    a.brand .back {
+      display: block;
+      padding: 13px 8px 13px 0;
+      font-size: 13px;
+      white-space: nowrap;
     }
   }
 `;

@@ -86,6 +86,7 @@ export const tablesStyle: string = css`
     width: 60px;
     height: 6px;
     margin-right: 6px;
+    border-radius: 3px;
     vertical-align: 1px;
   }
   .served .meter {

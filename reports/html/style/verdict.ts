@@ -68,6 +68,9 @@ export const verdictStyle: string = css`
   .first-screen > .card {
     margin-top: 18px;
   }
+  .bug-report {
+    margin-top: 12px;
+  }
   .notes {
     margin-top: 10px;
     font-size: clamp(13.5px, 1.2vw, 15px);

@@ -20,3 +20,11 @@ test('a result is shown if it matches every filter', () => {
   ];
   expect(others.map(chosen)).toEqual(others.map(() => false));
 });
+
+test('a nemesis matches its variants, and a search that draws from all nemeses', () => {
+  const shown = (wanted: string): readonly string[] =>
+    ['all', 'kill:primary', 'killer', 'none'].filter((nemesis) =>
+      matches({ ...all, nemesis: wanted }, { nemesis }, ''),
+    );
+  expect([shown('kill'), shown('none')]).toEqual([['all', 'kill:primary'], ['none']]);
+});

@@ -11,13 +11,17 @@ export interface Choice {
 /** The data attributes of a result element. */
 export type ResultData = { readonly [name in 'title' | 'system' | 'nemesis' | 'result']?: string | undefined };
 
+/** Whether a name that was given to `--nemesis` stands for the `wanted` one, as `kill:primary` and `all` do for `kill`. */
+const includesNemesis = (name: string, wanted: string): boolean =>
+  name === wanted || name.startsWith(`${wanted}:`) || (name === 'all' && wanted !== 'none');
+
 /** Whether a result matches the filters. Every word of `choice.text` must appear in `content`. */
 export function matches(choice: Choice, { system, nemesis, result }: ResultData, content: string): boolean {
   const words = choice.text.toLowerCase().split(/\s+/);
   const found = content.toLowerCase();
   return (
     (choice.system === '' || choice.system === system) &&
-    (choice.nemesis === '' || (nemesis ?? '').split(',').includes(choice.nemesis)) &&
+    (choice.nemesis === '' || (nemesis ?? '').split(',').some((one) => includesNemesis(one, choice.nemesis))) &&
     (choice.result === '' || choice.result === result) &&
     words.every((word) => found.includes(word))
   );

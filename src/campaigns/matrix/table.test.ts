@@ -43,12 +43,13 @@ it('shows every cell, each failure with its command, and the cells that did not 
   const text = formatMatrix({ rows, skipped, gaps: [...gaps, { ...gaps[0]!, brief: 'not kept' }] }, replay);
   expect(text).toMatchInlineSnapshot(`
     "
-      cell                              held                availability write outage recovery operations
-    ✓ raft × kill                       linearizable               99.1%            –    1.2 s     42,104
-    ✗ raft (bug stale-read) × partition read-your-writes +1        99.1%            –    1.2 s     42,104
+      cell                             held                availability write outage recovery operations
+    ✓ raft × kill                      linearizable               99.1%            –    1.2 s     42,104
+    ✗ raft (bug stale-read) × partition
+                                       read-your-writes +1        99.1%            –    1.2 s     42,104
     ✓ quorum (writeBack=off, antiEntropy=off) × partition, converge
-                                        eventual                   99.1%            –    1.2 s     42,104
-    ? craq × pause                      –                              –            –        –          0
+                                       eventual                   99.1%            –    1.2 s     42,104
+    ? craq × pause                     –                              –            –        –          0
 
     The availability is the fraction of operations that succeeded during faults, from the confirmation
     of a fault until its healing. The write outage is the longest time in which the clients kept calling
@@ -109,9 +110,9 @@ it('lists what the passing cells have excused', () => {
   const noted = fakeRow('etcd × disk', { notes: ['Seed 2 had a node that did not start again.'] });
   expect(formatMatrix({ rows: [fakeRow('etcd × kill'), noted], skipped: [] }, replay)).toMatchInlineSnapshot(`
     "
-      cell                              held                availability write outage recovery operations
-    ✓ etcd × kill                       linearizable               99.1%            –    1.2 s     42,104
-    ✓ etcd × disk                       linearizable               99.1%            –    1.2 s     42,104
+      cell                             held                availability write outage recovery operations
+    ✓ etcd × kill                      linearizable               99.1%            –    1.2 s     42,104
+    ✓ etcd × disk                      linearizable               99.1%            –    1.2 s     42,104
 
     The availability is the fraction of operations that succeeded during faults, from the confirmation
     of a fault until its healing. The write outage is the longest time in which the clients kept calling

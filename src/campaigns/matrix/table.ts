@@ -19,7 +19,7 @@ import {
   toleratedLines,
 } from '../../../reports/rows/known.ts';
 
-const widths = { title: 33, held: 19, operations: 10 } as const;
+const widths = { title: 32, held: 19, operations: 10 } as const;
 const width = 100;
 
 /** Returns the command that replays a run, given its path in the results folder. */

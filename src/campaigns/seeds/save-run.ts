@@ -78,10 +78,12 @@ export async function repeatRun(
     // Pass a signal that never aborts, because an interrupted run would have a different verdict.
     const run = await runTest({ ...own, chosen: { ...own.chosen, environment } }, plan(), new AbortController().signal);
     if (isCase) saveSymptoms(setup, run, result.symptoms);
-    await setup.observer.writeReports(run, role);
     return run;
   };
-  return await (isCase ? withBugReport(setup, plan, grace.abandoning, runIn) : runIn(grace.abandoning));
+  // The bug report comes first, so that the page can link to it.
+  const saved = await (isCase ? withBugReport(setup, plan, grace.abandoning, runIn) : runIn(grace.abandoning));
+  await setup.observer.writeReports(saved, role);
+  return saved;
 }
 
 /**

@@ -24,7 +24,7 @@ export interface ShrinkSettings extends SessionSettings {
   /** The name of the original run in the results folder. */
   readonly from: string | null;
   /** The report of the original run, if it has one. */
-  readonly original?: Pick<RunReport, 'trace' | 'counts'> | null;
+  readonly original?: Pick<RunReport, 'trace' | 'counts' | 'faults'> | null;
   /**
    * The report and history of the original run. Set only for workloads such as `commands`, whose calls can be rerun in
    * order without their exact times.

@@ -74,8 +74,9 @@ export async function shrinkFailure(
     const summary = run.folder === null ? undefined : summarizeShrunkRun(run.report, run.folder.name);
     if (summary === undefined) return giveUp(run.saveError ?? 'The shrunk run could not be saved.');
     copyFailureFile(folder.path, join(store, summary.folder));
-    await observer.writeReports(run, 'shrunk');
+    // The bug report comes first, so that the page can link to it.
     if (result.place !== undefined) await reportShrunkCase(setup, run, signal);
+    await observer.writeReports(run, 'shrunk');
     return { run, summary };
   } catch (error) {
     return giveUp(messageOf(error));

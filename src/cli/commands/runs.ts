@@ -3,10 +3,12 @@ import { printable } from 'knossos-ts';
 import { existsSync } from 'node:fs';
 import {
   briefLine,
+  cutOffText,
   describeChanges,
   formatDate,
   formatSeeds,
   formatSentence,
+  isCutOff,
   isExpectedFailure,
   keepLines,
   knownLines,
@@ -23,7 +25,7 @@ import { type Change, findChanges } from '../../report/changes.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 import { readCount, readString } from '../flag-values.ts';
 import { currentSystemName } from '../../core/options/aliases.ts';
-import { refuseNewerRecords } from '../../run/results/records.ts';
+import { listNewerRecords } from '../../run/results/records.ts';
 
 /** The first three verdicts are indexed by exit code. */
 const verdicts = ['passed', 'failed', 'undecided', 'tolerated'];
@@ -37,8 +39,10 @@ export async function runsCommand(flags: FlagValues, { print, note }: Terminal):
   if (verdict !== undefined && !verdicts.includes(verdict)) throw unknownName('verdict', verdict, verdicts);
   const limit = flags['limit'] === undefined && json ? Infinity : readCount(flags, 'limit', 20);
   const history = readString(flags, 'past-results');
-  refuseNewerRecords(store, history);
   const records = loadRecords({ store, history });
+  const newer = listNewerRecords(store, history);
+  if (newer[0] !== undefined && records.length === 0) throw new UsageError(newer[0]);
+  if (newer.length > 0) note(`${pluralize(newer.length, 'record is', 'records are')} left out: ${newer[0]}`);
   const changes = findChanges(records);
   const recorded = Object.fromEntries(records.flatMap(({ rows }) => rows.map((row) => [row.system, row])));
   const isWanted = (row: RunSummary): boolean =>
@@ -66,6 +70,7 @@ export async function runsCommand(flags: FlagValues, { print, note }: Terminal):
     if (record !== shown[index - 1]?.record)
       print(`${index === 0 ? '' : '\n'}${formatDate(record.startedAt)}, harness ${record.command}`);
     print(formatRow(row, changes.get(row), store));
+    if (isCutOff(record)) print(`    ${cutOffText}`);
     if (record.command === 'replay' && record !== shown[index + 1]?.record && (system ?? verdict) === undefined)
       for (const { title, reason } of record.skipped) print(printable(`  – ${title}   ${reason}`));
   }

@@ -51,15 +51,18 @@ export async function recordExploration(recording: ExploreRecording, result: Exp
   return { ...runResult(recordedOutcome(report.outcome, record), run, setup.store), repeatCommand: repeat };
 }
 
-/** Saves the partial result of a running shard, so that `merge` can show its failures even if the shard is killed. */
-export function recordOpenShard(recording: ExploreRecording, result: ExploreResult): void {
+/** Saves the partial result of a running search, so that `runs` and `merge` can show its failures even if it is killed. */
+export function recordOpenSearch(recording: ExploreRecording, result: ExploreResult): void {
   const { options, rows } = recording;
   const { shard } = options;
-  if (shard === undefined) return;
-  // If the result still cannot be written when the shard ends, the error is reported then.
+  // If the result still cannot be written when the search ends, the error is reported then.
   ignoreErrors(() => {
-    writeResult(recording, result);
-    rows.save(result.report.outcome.exitCode, (whole) => ({ ...whole, rows: [summarize(recording, result)], shard }));
+    if (shard !== undefined) writeResult(recording, result);
+    rows.save(result.report.outcome.exitCode, (whole) => ({
+      ...whole,
+      rows: [summarize(recording, result)],
+      ...(shard && { shard }),
+    }));
   });
 }
 
@@ -79,7 +82,9 @@ function summarize(
   const left = missing === 0 ? null : { count: missing, why: '', repeat: formatCommand('explore', workFlags, rest) };
   const kept = savedRunRow(saved.find(({ run }) => run !== null)?.run ?? neverWorked ?? null);
   const row = campaignRow({ ...result, shrunk: shrunk?.summary, identity, kept, left });
-  return { ...row, plan: `explore ${row.plan}`, hasOpenBug: setup.comparison?.hasOpenBug };
+  // The totals have no first seed until one has finished.
+  const seeds = totals.count === 0 ? { ...row.seeds, first: range.first } : row.seeds;
+  return { ...row, seeds, plan: `explore ${row.plan}`, hasOpenBug: setup.comparison?.hasOpenBug };
 }
 
 /** A write error is reported rather than thrown, so that the shard still shows its verdict. */

@@ -6,6 +6,7 @@ import type { Operation } from 'knossos-ts';
 import { formatTime } from '../../core/time-format.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
+import { nameFunction } from '../../core/store-commands.ts';
 import type { FindingReport } from '../../report/run-report.ts';
 import type { MarkEvent } from '../history/marks.ts';
 import { type Coverage, unmet } from './coverage/coverage-item.ts';
@@ -35,14 +36,14 @@ export function checkAvailability(
   const others = rest.length === 0 ? '' : `; and ${formatCount(rest.length)} more (${countByFunction(rest)})`;
   const text = `${shortfall}: ${named.join('; ')}${others}.`;
   const details = Array.from(
-    groupBy(failed, ({ f, node, type }) => `${f}${node === undefined ? '' : ` on ${node}`} (${type})`),
+    groupBy(failed, ({ f, node, type }) => `${nameFunction(f)}${node === undefined ? '' : ` on ${node}`} (${type})`),
     ([name, calls]) => `${name}: ${pluralize(calls.length, 'call')} did not succeed, ${describeSpan(calls)}`,
   );
   return [{ kind: 'availability', node: '', at: failed[0]?.invokedAt ?? 0, text, details }];
 }
 
 const describeCall = ({ process, f, node, type, invokedAt }: Operation): string =>
-  `process ${process}'s ${f}${node === undefined ? '' : ` on ${node}`} at ${formatTime(invokedAt)} (${type})`;
+  `process ${process}'s ${nameFunction(f)}${node === undefined ? '' : ` on ${node}`} at ${formatTime(invokedAt)} (${type})`;
 
 function describeSpan(calls: readonly Operation[]): string {
   const [first, last] = [calls[0], calls.at(-1)].map((call) => formatTime(call?.invokedAt ?? 0));
@@ -52,7 +53,7 @@ function describeSpan(calls: readonly Operation[]): string {
 const countByFunction = (operations: readonly Operation[]): string =>
   Array.from(
     groupBy(operations, ({ f }) => f),
-    ([f, calls]) => `${formatCount(calls.length)} ${f}`,
+    ([f, calls]) => `${formatCount(calls.length)} ${nameFunction(f)}`,
   ).join(', ');
 
 /**

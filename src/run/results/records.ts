@@ -6,10 +6,10 @@ import { randomInt } from 'node:crypto';
 import { readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { ignoreErrors } from '../../core/errors.ts';
+import { UsageError, ignoreErrors } from '../../core/errors.ts';
 import { currentFormat } from '../../core/file-format.ts';
 import type { CommandRecord, Shard } from '../../report/run-summary.ts';
-import { isFields, refuseNewer } from '../../stored/format.ts';
+import { describeNewer, isFields } from '../../stored/format.ts';
 import { upgradeRecord } from '../../stored/record.ts';
 import { maxShards } from '../plan/shard.ts';
 import { writeAtomically } from './atomic-write.ts';
@@ -37,16 +37,24 @@ export const writeRecord = (resultsFolder: string, record: CommandRecord): void 
 export const readRecords = (resultsFolder: string, newest?: number): readonly CommandRecord[] =>
   readRecordsIn(recordsFolder(resultsFolder), newest);
 
-/**
- * Throws a UsageError if a newer version of harness has written a record in the results folder or in `--past-results`.
- * `readRecords` skips the files that it cannot read, which would falsify a result that is computed from past records.
- */
-export function refuseNewerRecords(resultsFolder: string, pastResults?: string): void {
+/** Returns a message for each record in the results folder or in `--past-results` that a newer version has written. */
+export function listNewerRecords(resultsFolder: string, pastResults?: string): readonly string[] {
   const folders = [recordsFolder(resultsFolder), pastResults ?? []].flat();
-  for (const path of folders.flatMap((folder) => recordFiles(folder).map((name) => join(folder, name)))) {
-    const content = ignoreErrors((): unknown => JSON.parse(readFileSync(path, 'utf8')));
-    if (isFields(content)) refuseNewer(content['format'], path);
-  }
+  return folders
+    .flatMap((folder) => recordFiles(folder).map((name) => join(folder, name)))
+    .flatMap((path) => {
+      const content = ignoreErrors((): unknown => JSON.parse(readFileSync(path, 'utf8')));
+      return (isFields(content) ? describeNewer(content['format'], path) : undefined) ?? [];
+    });
+}
+
+/**
+ * Throws a UsageError if a newer version of harness has written a record in the results folder. `readRecords` skips the
+ * files that it cannot read, which would falsify a result that is computed from past records.
+ */
+export function refuseNewerRecords(resultsFolder: string): void {
+  const [message] = listNewerRecords(resultsFolder);
+  if (message !== undefined) throw new UsageError(message);
 }
 
 /**

@@ -37,7 +37,7 @@ export const describeInstant = ({ isUntimed }: RunOperations, time: number): str
   isUntimed === true ? `position ${Math.round(time)}` : `${time.toFixed(4)} s`;
 
 export interface ShownOutcome {
-  readonly mark: 'ok' | 'fail' | 'info' | 'stale' | 'impossible';
+  readonly mark: 'ok' | 'fail' | 'info' | 'stale' | 'unexplained' | 'impossible';
   readonly label: string;
 }
 
@@ -46,6 +46,7 @@ export function displayOutcome({ type, marked }: OperationColumns, index: number
   const flagged = marked[index] as number;
   if ((flagged & flags.impossible) !== 0) return { mark: 'impossible', label: 'impossible' };
   if ((flagged & flags.stale) !== 0) return { mark: 'stale', label: 'stale' };
+  if ((flagged & flags.unexplained) !== 0) return { mark: 'unexplained', label: 'unexplained' };
   if ((flagged & flags.rejected) !== 0) return { mark: 'fail', label: 'rejected' };
   return { mark: outcome, label: outcomeNames[outcome] };
 }

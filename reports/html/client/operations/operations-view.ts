@@ -1,6 +1,6 @@
 /** Controls the list of operations: its filters, its rows, and navigation to an operation. */
 import { formatCount, pluralize } from '../../../../src/core/format.ts';
-import { runCommand } from '../../../../src/core/store-commands.ts';
+import { nameFunction, runCommand } from '../../../../src/core/store-commands.ts';
 import { flags } from '../../../operations/columns.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
 import type { PageWindow, PageElement } from '../dom.ts';
@@ -110,7 +110,7 @@ export class OperationsView {
     const listed = this.#rows.operations.length;
     // The `commands` workload also has a row for each snapshot of the data. Label the total "rows", because it is
     // higher than the number of commands that the rest of the report gives.
-    const total = pluralize(all, this.#run.operations.f.names.includes(runCommand) ? 'row' : 'operation');
+    const total = pluralize(all, this.#run.operations.f.names.includes(nameFunction(runCommand)) ? 'row' : 'operation');
     this.#part('count').textContent = listed === all ? total : `${formatCount(listed)} of ${total}`;
     this.#part('empty').hidden = listed > 0;
   }

@@ -1,5 +1,5 @@
 /** Creates the row elements. Text from the run is only ever inserted as text nodes. */
-import { runCommand } from '../../../../src/core/store-commands.ts';
+import { nameFunction, runCommand } from '../../../../src/core/store-commands.ts';
 import { formatDuration } from '../../../../src/core/time-format.ts';
 import { lowerBound } from '../../../operations/lower-bound.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
@@ -47,8 +47,9 @@ export class RowView {
     const nodeName = node.names[node.index[index] as number] as string;
     const role = leadersAt(this.#run.leaders, time).find((leader) => leader.node === nodeName)?.role ?? '';
     const { mark, label } = displayOutcome(operations, index);
-    // Show a store's command, such as `SET a 1`, without the function name `runCommand` that the history records.
-    const call = name === runCommand ? [text(index)] : [this.#part('f', name), text(index).slice(name.length)];
+    // Show a store's command, such as `SET a 1`, without the name of the function that sent it.
+    const call =
+      name === nameFunction(runCommand) ? [text(index)] : [this.#part('f', name), text(index).slice(name.length)];
     const row = this.#row(time, this.#waiting('operation', index, time, next), [
       this.#cell('process', `process ${process[index]}`),
       this.#cell('node', nodeName, this.#part('more', role)),

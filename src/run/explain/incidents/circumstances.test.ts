@@ -85,3 +85,8 @@ it('names the process of a slow read that the sentence does not mention', () => 
     'Two calls of cas replaced 16. The read of process 7 returned 500 ms after it was invoked.',
   );
 });
+
+it.each(['readDump', 'runCommand'])('says nothing about the duration of %s, which the user has not called', (f) => {
+  const call = { f, process: 0, invokedAt: 0, completedAt: 5e9 } as Parameters<typeof withLateReturn>[1];
+  expect(withLateReturn('The replicas differ.', call, [])).toBe('The replicas differ.');
+});

@@ -6,6 +6,7 @@ import { type Operation, effectsOf } from 'knossos-ts';
 import { haltsNodes, isMessageFault } from '../../../environments/faults.ts';
 import { formatElapsed } from '../../../core/time-format.ts';
 import { capitalize } from '../../../core/format.ts';
+import { commandFunctions } from '../../../core/store-commands.ts';
 import { type Disruption, covers } from '../../../report/timeline.ts';
 import { describeFault } from '../../facts/fault-clauses.ts';
 import type { LoggedFault } from '../../facts/fault-log.ts';
@@ -71,7 +72,8 @@ const minSlowLatency = 1e8;
  */
 export function withLateReturn(sentence: string, offending: Operation, faults: readonly LoggedFault[]): string {
   const { f, invokedAt, completedAt } = offending;
-  if (completedAt - invokedAt < minSlowLatency) return sentence;
+  // A dump or a race takes long by design, because harness waits for the data to settle.
+  if (completedAt - invokedAt < minSlowLatency || commandFunctions.includes(f)) return sentence;
   const ended = faults.find(({ endedAt }) => endedAt !== null && endedAt > invokedAt && endedAt <= completedAt);
   const { target } = effectsOf(offending);
   const name = target === 'transaction' ? target : target === 'register' || target === 'any' ? f : `call to ${f}`;

@@ -1,6 +1,7 @@
 /** Finds when a stall started. The harness detects a stall only at a deadline, often long after the first symptom. */
 import type { Operation } from 'knossos-ts';
 import { groupBy } from '../../../core/group-by.ts';
+import { nameFunction } from '../../../core/store-commands.ts';
 import type { Interval } from '../../../report/incident.ts';
 import { callsIn, listGaps } from '../../facts/outages.ts';
 import { valueId } from '../../facts/value-id.ts';
@@ -46,7 +47,8 @@ export function findStall(all: readonly Operation[], phase: Interval): Stall | n
     const own = findStart(group);
     if (own === undefined) return [];
     const { f, key } = group[0];
-    const name = index < byFunction.length ? f : `${f} on key ${typeof key === 'string' ? key : valueId(key)}`;
+    const name =
+      index < byFunction.length ? nameFunction(f) : `${f} on key ${typeof key === 'string' ? key : valueId(key)}`;
     const isOwn =
       total === undefined || hasStalledIn({ from: own.lastSuccess, to: total.lastSuccess }, group, operations);
     return [{ name, ...(isOwn ? own : total) }];

@@ -4,6 +4,7 @@
  */
 import { type HistoryEvent, type Operation, type Value, operationsByKey, effectsOf } from 'knossos-ts';
 import { formatCount, joinNames } from '../../../core/format.ts';
+import { nameFunction } from '../../../core/store-commands.ts';
 import { processId } from '../../../core/ids.ts';
 import { inSeconds } from '../../../core/time.ts';
 import { type Advice, runLonger, toAdvice } from '../../../report/reasons.ts';
@@ -192,26 +193,27 @@ function succeededOutsideFaults(
 ): Coverage {
   const { outside, okOutside: ok, ok: total } = tally;
   const name = `${f} ok`;
+  const shown = nameFunction(f);
   // A node answers an echo by itself, so in a run without faults, every echo must succeed.
   const required = f === 'echo' && faults.length === 0 ? outside : minOkFraction * outside;
   if (ok > 0 && (hasEnough || ok >= required))
-    return { name, met: true, text: `${f} succeeded ${times(ok)} while no fault was active.` };
-  if (tally.invoked === 0) return unmet(name, `${f} was never invoked.`, runLonger('raise --rate'));
+    return { name, met: true, text: `${shown} succeeded ${times(ok)} while no fault was active.` };
+  if (tally.invoked === 0) return unmet(name, `${shown} was never invoked.`, runLonger('raise --rate'));
   if (ok > 0) {
     const ratio = `${formatCount(ok)} of ${formatCount(outside)}`;
     const redirect = tally.refusedOutside > ok ? toAdvice(advice?.redirect) : [];
     const remedy = [...quoteCommonError(tally.failedOutside, events), ...(mayFailOften === true ? [runLonger()] : [])];
-    return unmet(name, `${f} succeeded only ${ratio} times while no fault was active.`, ...remedy, ...redirect);
+    return unmet(name, `${shown} succeeded only ${ratio} times while no fault was active.`, ...remedy, ...redirect);
   }
   if (total === 0) {
     const calls = operations.filter((one) => one.f === f);
-    return unmet(name, `${f} never succeeded.`, ...quoteCommonError(calls, events));
+    return unmet(name, `${shown} never succeeded.`, ...quoteCommonError(calls, events));
   }
   const moreTime: Advice =
     schedule === undefined
       ? { flag: 'nemesis-interval', text: 'Leave more time between faults (--nemesis-interval).' }
       : { flag: 'time-limit', text: 'Leave a gap without faults in the schedule, or raise --time-limit.' };
-  return unmet(name, `${f} succeeded ${times(total)}, but only during faults.`, moreTime);
+  return unmet(name, `${shown} succeeded ${times(total)}, but only during faults.`, moreTime);
 }
 
 /**

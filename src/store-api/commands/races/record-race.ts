@@ -83,6 +83,7 @@ class Recorder {
   #hasError = false;
   /** The time spent watching for late data, which does not count toward the call's budget. */
   #watchedMs = 0;
+  #initial: SerialRun['data'] = null;
 
   constructor(runner: Runner, command: RaceCommand, model: RaceModel) {
     this.#runner = runner;
@@ -92,7 +93,14 @@ class Recorder {
 
   get record(): RaceRecord {
     const results = [...this.#results.values()];
-    const record = { model: this.#model, runs: this.#runs, results, serialRuns: [...this.#serialRuns.values()] };
+    const initial = this.#initial === null ? {} : { initial: this.#initial };
+    const record = {
+      model: this.#model,
+      runs: this.#runs,
+      results,
+      serialRuns: [...this.#serialRuns.values()],
+      ...initial,
+    };
     return this.#hasError ? { ...record, interruption: 'error' } : record;
   }
 
@@ -137,6 +145,7 @@ class Recorder {
   async confirm(): Promise<void> {
     const random = seeded(JSON.stringify(this.#command.race));
     await this.#mayDependOnOrder();
+    this.#initial = (await this.#runner.runSerially({ order: [] })).data;
     let hits = 0;
     let dataHits = 0;
     const needsWait = (): boolean => dataHits > 0 && this.#watchedMs === 0 && this.#maySettleLonger;
