@@ -265,7 +265,7 @@ test('the failure that ended last comes first and is marked, even if its search 
   const root = read([{ ...search, isOpen: true }, recordOf(2, [cell('craq', 'kill', { exitCode: 1 })], 'explore')]);
   expect(texts(root, 'li', 'bad')).toMatchInlineSnapshot(`
     [
-      "raft × all linearizability violated new This search has not ended: it was killed, or is still running. sim · seed 1 · ended 4 Jan 2027, 02:00 UTC · the newest failure ./bin/harness test --system raft --nemesis partition --env sim --seed 1 Copy",
+      "raft × all linearizability violated new This search has not ended: it was killed, or is still running. sim · seed 1 · last saved 4 Jan 2027, 02:00 UTC · the newest failure ./bin/harness test --system raft --nemesis partition --env sim --seed 1 Copy",
       "craq × kill linearizability violated new sim · seed 1 · ended 2 Jan 2027, 02:00 UTC ./bin/harness test --system raft --nemesis partition --env sim --seed 1 Copy",
     ]
   `);

@@ -202,7 +202,7 @@ function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle
       ${
         row.exitCode !== 0 &&
         html`<p class="sub">
-            ${describeRun(row)} · ended
+            ${describeRun(row)} · ${one.isCutOff ? 'last saved' : 'ended'}
             ${formatDate(endedAt(row))}${isNewest && html` · <strong>the newest failure</strong>`}
           </p>
           ${shrinkage(one)} ${otherRuns(one)}`

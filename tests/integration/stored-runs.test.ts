@@ -25,8 +25,8 @@ it('measures each fault of that run', async () => {
   expect(/^ {2}by fault(?:.*\n){5}/m.exec(text)?.[0]).toMatchInlineSnapshot(`
     "  by fault    during and after                from    for     counted until  new leader  write outage  lost writes  stale reads
                   partition n1 (primary) | n2 n3  48.3 s  34 s    110 s          n2          24.9 ms       none seen    4
-                  kill n2 (primary)               110 s   58.8 s  210 s          n3          78.1 ms       none seen    135
-                  partition n2 | n1 n3            130 s   38.3 s  210 s          n3          78.1 ms       none seen    135
+                  kill n2 (primary)               110 s   58.8 s  210 s          n3          505 ms        none seen    135
+                  partition n2 | n1 n3            130 s   38.3 s  210 s          n3          505 ms        none seen    135
                   kill n1 n2 (primary) n3         210 s   21.5 s  the end        n1          –             none seen    none seen
     "
   `);
@@ -52,7 +52,7 @@ it('starts with the loss of all keys of Redis, although stale reads and a smalle
       lost        at least 684 acknowledged writes in the whole run, up to 637 of them in this incident
       hint        If a node restarts with missing data and then acts as primary, the replicas copy that state. Check that its data survives a restart, or that it rejoins as a replica. (not verified)
       others      3 more incidents: at least 47 writes lost between 53.5 s and 56.8 s; stale read on n1 (redis-redis-ha-server-0) at 18.9 s; stale read on n1 at 25.6 s
-      outage      The longest outage lasted 25.1 s: no write succeeded from 58.1 s to 83.2 s. It started when “kill n1 n2 (primary)” took away the majority at 57.7 s. No operation at all succeeded from 58.1 s to 64.4 s. Another outage: No write succeeded for 7.5 s from 50.6 s, starting during “partition n3 (primary) | n1 n2”, which left a majority connected."
+      outage      The longest outage lasted 25.1 s: no write succeeded from 58.1 s to 83.2 s. It started when “kill n1 n2 (primary)” took away the majority at 57.7 s. No operation at all succeeded from 58.1 s to 64.4 s. Another outage: No write succeeded for 7.61 s from 50.5 s, starting during “partition n3 (primary) | n1 n2”, which left a majority connected."
   `);
 });
 

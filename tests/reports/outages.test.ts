@@ -22,9 +22,9 @@ it('reports the outage of one shard of Redis Cluster, although the other shards 
 it('gives each fault only the leaders, outages and losses of the shards that it hit', async () => {
   expect(await row('redis-cluster-shards', 'by fault')).toMatchInlineSnapshot(`
     "  by fault    during and after                               from    for     counted until  counted in         new leader  write outage  lost writes                      stale reads
-                  partition n2 (primary of shard2) | n1 n3 n4 …  25.8 s  13.9 s  51.4 s         shard2             n6          1.19 s        66                               4
-                  kill n3 (primary of shard3)                    39.6 s  23.3 s  77.7 s         shard3             n4          8.47 s        none seen                        none seen
-                  partition n1 (primary of shard1) | n2 n3 n4 …  51.4 s  15.8 s  77.7 s         shard1             n5          178 ms        25                               none seen
+                  partition n2 (primary of shard2) | n1 n3 n4 …  25.8 s  13.9 s  51.4 s         shard2             n6          1.42 s        66                               4
+                  kill n3 (primary of shard3)                    39.6 s  23.3 s  77.7 s         shard3             n4          8.49 s        none seen                        none seen
+                  partition n1 (primary of shard1) | n2 n3 n4 …  51.4 s  15.8 s  77.7 s         shard1             n5          395 ms        25                               none seen
                   partition n5 (primary of shard1) | n1 n2 n3 …  77.7 s  17.1 s  the end        shard1             n1          –             25                               2
                   kill n2 n5                                     84.9 s  9.6 s   the end        shard1 and shard2  n1          –             54 (25 in shard1, 29 in shard2)  4"
   `);

@@ -31,7 +31,7 @@ function rejectedCas(at: number, latency = 0.01): Calls {
 const every = (from: number, to: number, make: (at: number) => Calls): Calls =>
   Array.from({ length: Math.round(10 * (to - from)) }, (_, index) => make(from + index / 10)).flat();
 
-/** Analyzes a run that is healthy except from 2 s to 5 s. Its kill is confirmed from 1.95 s, and healed at 4.95 s. */
+/** Analyzes a run whose writes succeed until 1.91 s, and again from 5.01 s. Its kill is confirmed from 1.95 s, and healed at 4.95 s. */
 async function analyzeWith(...planted: readonly Calls[]) {
   const healthy = [write, read].flatMap((make) => [every(0, 2, make), every(5, 6, make)]);
   const kill = fault(1, { kind: 'kill', nodes: [nodeId('n2')] }, 1.5, 4.95, 1.95);
@@ -45,20 +45,21 @@ async function analyzeWith(...planted: readonly Calls[]) {
 }
 
 it.each<[string, number, readonly Calls[]]>([
-  ['every write fails', 3010, [every(2, 5, (at) => write(at, 'fail')), every(2, 5, read)]],
-  ['the only pending write is a cas that ends up rejected', 2900, [rejectedCas(2, 2.9), every(2, 5, read)]],
+  ['every write fails', 3100, [every(2, 5, (at) => write(at, 'fail')), every(2, 5, read)]],
+  ['the only pending write is a cas that ends up rejected', 2990, [rejectedCas(2, 2.9), every(2, 5, read)]],
   [
     'cas calls are rejected between the failed writes',
-    3010,
+    3100,
     [every(2, 5, (at) => [...write(at, 'fail'), ...rejectedCas(at + 0.001)]), write(4.99, 'fail')],
   ],
   [
     'a cas blocks among others that are rejected at once',
-    700,
+    790,
     [every(2, 3, rejectedCas), rejectedCas(3, 0.7), every(3.8, 5, rejectedCas)],
   ],
-  ['all clients are blocked in reads', 3010, [read(2, 2.98)]],
-  ['every cas is rejected at once, which is no outage', 10, [every(2, 5, rejectedCas)]],
+  ['all clients are blocked in reads', 3100, [read(2, 2.98)]],
+  ['every cas is rejected at once, which is no outage', 100, [every(2, 5, rejectedCas)]],
+  ['the clients only read for a while, which is no outage', 100, [every(2, 5, read)]],
 ])('measures the write outage if %s', async (_, milliseconds, planted) => {
   const { report } = await analyzeWith(...planted);
   const lengths = [report.faults[0]?.impact?.writeGap?.length, summarizeRun(report).figures.writeOutage];
@@ -76,7 +77,7 @@ it('shows the same figures in the console, the matrix, the index and the page', 
   const record = { schema: 1, id: '', startedAt: run.startedAt, seconds: 1, exitCode: 0, rows, skipped: [] } as const;
   const index = (command: 'test' | 'matrix'): string =>
     indexPage({ listing: buildListing([{ ...record, command }], () => true), store: 'store', version: '1' });
-  const figures = ['66.7%', '2.01 s', '60 ms'];
+  const figures = ['66.7%', '2.1 s', '60 ms'];
   const counts = ['30 of 30 reads', '10 of 30 writes'];
   const consoles = [false, true].map((verbose) => summaryText(run, { folder: null, colour: false, verbose }));
   for (const text of [...consoles, page(run, events), index('test'), index('matrix')])

@@ -137,7 +137,7 @@ export function measureServices(
     const writes = withoutRejectionsAmidFailures(own.filter(isWrite));
     return [
       { group, onlyWrites: false, operations: own, gaps: total },
-      { group, onlyWrites: true, operations: writes, gaps: withBlockedTime(findGaps(writes), total) },
+      { group, onlyWrites: true, operations: writes, gaps: fromLastSuccess(findGaps(writes), total) },
     ];
   });
 }
@@ -162,16 +162,18 @@ function withoutRejectionsAmidFailures(writes: readonly Operation[]): readonly O
 }
 
 /**
- * A gap of the writes starts with the first write that is invoked in it. Clients that are blocked in reads cannot invoke
- * one, although they are not idle. This function therefore moves the start of each gap back to that of the longest
- * `total` gap before it, if that one is longer than the time between the two.
+ * `listGaps` starts a gap with its first call, but writes are only some of the calls. This function moves the start of each
+ * gap back to the previous successful write, unless the clients had paused their writes for longer than `maxIdle`.
+ * Clients that were blocked in reads had not paused: the longest `total` gap before the first write also counts, if it is
+ * longer than the time between the two.
  */
-function withBlockedTime(gaps: readonly Gap[], total: readonly Gap[]): readonly Gap[] {
+function fromLastSuccess(gaps: readonly Gap[], total: readonly Gap[]): readonly Gap[] {
   const indexAt = (time: number): number => findFirstIndex(total.length, (index) => (total[index] as Gap).from >= time);
   return gaps.map((gap, index) => {
     const earliest = Math.max(gap.since, gaps[index - 1]?.to ?? -Infinity);
     const blocked = findLongest(total.slice(indexAt(earliest), indexAt(gap.from)));
-    return blocked !== undefined && lengthOf(blocked) > gap.from - blocked.to ? { ...gap, from: blocked.from } : gap;
+    const from = blocked !== undefined && lengthOf(blocked) > gap.from - blocked.to ? blocked.from : gap.from;
+    return { ...gap, from: from - gap.since < maxIdle ? gap.since : from };
   });
 }
 
