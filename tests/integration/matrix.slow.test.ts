@@ -26,7 +26,7 @@ describe('a matrix', () => {
       '--system raft,quorum --nemesis partition,membership --seeds 3 --time-limit 10 --bug raft:stale-read --no-shrink --store red',
     );
     expect(err).toContain('Environment: sim, because --env sim was given. Seed: 1.');
-    expect(out).toMatch(/^✗ raft \(bug stale-read\) × partition {2,}read-your-writes/m);
+    expect(out).toMatch(/^✗ raft \(bug stale-read\) × partition\s{2,}read-your-writes/m);
     expect(out).toMatch(/^✓ raft × membership {2,}linearizable {2,}[\d.]+% {2,}[\d.]+ m?s {2,}[\d,]+$/m);
     expect(out).toMatch(/^✓ quorum × partition /m);
     expect(out).toMatch(/Skipped\n {2}quorum × membership:\n {4}The nemesis membership needs membership changes/);

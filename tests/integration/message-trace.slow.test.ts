@@ -24,6 +24,7 @@ it('a simulated failure saves its messages and its story, and check keeps them',
   expect(story.map(({ text }) => text)).toMatchInlineSnapshot(`
     [
       "n5 committed entry 16 of term 1: write 3 to k1, session 11, sequence 4 (counted copies on n5, n1 and n3).",
+      "Process 6 wrote 3 to key k1 at node n5.",
       "n5 committed entry 17 of term 1: cas k1 from 3 to 4, session 11, sequence 5 (counted copies on n5, n3 and n4).",
       "Process 6 swapped 3 for 4 on key k1 at node n5.",
       "The network cut n5 (leader) off from n1, n2, n3 and n4.",

@@ -139,6 +139,12 @@ function* checkRejections({ report, history, calls }: Facts): Found {
   yield* expectRange('the accepted commands', sum(tallied), 0, accepted);
 }
 
+const shownNames: { readonly [f: string]: string } = {
+  describeCommands: 'the preparation',
+  runCommand: 'commands',
+  readDump: 'dumps',
+};
+
 function* checkCaptions({ report, history, calls, successes }: Facts): Found {
   if (successes.length === 0) return;
   const plotted = plottedRun(report, runOperations(report, history));
@@ -149,7 +155,7 @@ function* checkCaptions({ report, history, calls, successes }: Facts): Found {
   // The caption has room for four functions.
   for (const name of names.length > 4 ? [] : names) {
     const own = successes.filter(({ f }) => f === name);
-    yield* expectPhrase(latencyCaption(plotted), `${format(own, 0.5)} for ${name}`);
+    yield* expectPhrase(latencyCaption(plotted), `${format(own, 0.5)} for ${shownNames[name] ?? name}`);
   }
   const unknown = countIn(calls, ({ type }) => type === 'info');
   if (unknown > 0) yield* expectPhrase(latencyCaption(plotted), `. ${unknown.toLocaleString('en-US')} operation`);
