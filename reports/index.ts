@@ -28,14 +28,7 @@ export { buildListing } from './site/listing.ts';
 export { indexPage } from './site/page.ts';
 export type { Running } from './site/running-test.ts';
 export { latestPerPlan } from './site/status.ts';
-export {
-  countSuccesses,
-  describeBugDefaults,
-  formatDate,
-  formatSeeds,
-  formatVersion,
-  listOutcomes,
-} from './wording.ts';
+export { describeBugDefaults, formatDate, formatSeeds, formatVersion, listOutcomes } from './wording.ts';
 
 /**
  * The registry of reports, which are written in the order of its keys. The plots come first, because the other reports

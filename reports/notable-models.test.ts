@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { describeCommonModels, notableModels } from './notable-models.ts';
-import { valid, violated } from './testing/runs.ts';
+import { faultFree, violated } from './testing/runs.ts';
 
 test('the summary of the other models names the verdict from which theirs follow', () => {
   const verdicts = { linearizable: false, sequential: false, pram: false, 'read-your-writes': false };
@@ -30,7 +30,7 @@ test.each([
 ] as const)(
   'a pass names sequential (%s) and eventual (%s) consistency if they are decided',
   (sequential, eventual, text) => {
-    const { run } = valid();
+    const { run } = faultFree();
     const models = Object.entries({ sequential, eventual }).map(([model, verdict]) => ({
       ...run.models[0]!,
       model,

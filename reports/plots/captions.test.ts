@@ -52,7 +52,9 @@ test('rate: the worst kind of fault for writes, and the longest outage', () => {
   );
   const served = { reads: { ok: 0, all: 0 }, writes: { ok: 5, all: 50 } };
   expect(caption([{ ...withWrites(40, 40), served }])).toMatch(/^10.0 ?% of writes/);
-  expect(caption([withWrites(0, 3)])).toMatchInlineSnapshot(`"The longest outage of all operations lasted 3.1 s, starting at 5.9 s."`);
+  expect(caption([withWrites(0, 3)])).toMatchInlineSnapshot(
+    `"The longest outage of all operations lasted 3.1 s, starting at 5.9 s."`,
+  );
   expect(caption([], 6e9)).toMatchInlineSnapshot(`"Clients never waited more than 100 ms for the next success."`);
   expect(caption([], 9e9, 0)).toBe('No operation succeeded.');
 });

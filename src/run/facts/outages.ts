@@ -142,6 +142,9 @@ export function measureServices(
   });
 }
 
+const countUpTo = (sorted: ArrayLike<number>, at: number): number =>
+  findFirstIndex(sorted.length, (index) => (sorted[index] as number) > at);
+
 /**
  * A rejected write, such as a cas that found another value, is a success. But a store that cannot write may still reject
  * writes, as a read-only replica does. This function therefore removes each rejection that completed between two failed
@@ -150,8 +153,6 @@ export function measureServices(
 function withoutRejectionsAmidFailures(writes: readonly Operation[]): readonly Operation[] {
   const changes = Float64Array.from(writes.filter(hasChangedData), ({ completedAt }) => completedAt).toSorted();
   const failures = writes.flatMap(({ type, invokedAt }) => (type === 'ok' ? [] : invokedAt));
-  const countUpTo = (times: ArrayLike<number>, at: number): number =>
-    findFirstIndex(times.length, (index) => (times[index] as number) > at);
   return writes.filter((write) => {
     if (write.type !== 'ok' || hasChangedData(write)) return true;
     const next = countUpTo(failures, write.completedAt);
