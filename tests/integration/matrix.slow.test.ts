@@ -27,7 +27,7 @@ describe('a matrix', () => {
     );
     expect(err).toContain('Environment: sim, because --env sim was given. Seed: 1.');
     expect(out).toMatch(/^✗ raft \(bug stale-read\) × partition\s{2,}read-your-writes/m);
-    expect(out).toMatch(/^✓ raft × membership {2,}linearizable {2,}[\d.]+% {2,}[\d.]+ m?s {2,}[\d,]+$/m);
+    expect(out).toMatch(/^✓ raft × membership {2,}linearizable {2,}[\d.]+% {2,}– {2,}[\d.]+ m?s {2,}[\d,]+$/m);
     expect(out).toMatch(/^✓ quorum × partition /m);
     expect(out).toMatch(/Skipped\n {2}quorum × membership:\n {4}The nemesis membership needs membership changes/);
     expect(out.split('\n').at(-1)).toBe('4 cells: 2 passed, 1 failed, 0 undecided, 1 skipped.');
