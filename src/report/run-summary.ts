@@ -107,7 +107,7 @@ export interface Figures {
   readonly servedWrites?: Served;
   /**
    * The longest outage of writes, in the cluster or in one of its groups, in nanoseconds. Missing if there was no fault,
-   * or if outages were not measured, as in a search.
+   * or if outages were not measured, as in a batch of simulated seeds.
    */
   readonly writeOutage?: number;
   /**

@@ -13,12 +13,13 @@ interface Overrides {
   readonly left?: RemainingSeeds;
   readonly totals?: Partial<SeedTotals>;
   readonly kept?: RunSummary;
+  readonly wanted?: number;
 }
 
 /** Returns the row for ten passing seeds, with the given overrides. */
-function row({ bug = null, totals: more = {}, kept, ...given }: Overrides): RunSummary {
+function row({ bug = null, totals: more = {}, kept, wanted = 10, ...given }: Overrides): RunSummary {
   const totals = { ...emptyTotals, count: 10, first: 1, last: 10, conclusive: 10, ...more };
-  const report = batchReport(totals, 10 + (given.left?.count ?? 0), []);
+  const report = batchReport(totals, wanted + (given.left?.count ?? 0), []);
   const identity = rowOf({ bug });
   return campaignRow({
     identity,
@@ -66,4 +67,13 @@ test('the row is undecided if no seed found the planted bug', () => {
 
 test('the duration is wall-clock time, not the virtual time of the seeds', () => {
   expect(row({ totals: { figures: { ...emptyTotals.figures, worked: 200 } } }).seconds).toBe(1.5);
+});
+
+test('a pass has the warnings of its saved run, and also its write outage if that run is the only one', () => {
+  const kept = rowOf({ notes: ['Little was tested.'], figures: { ...rowOf().figures, writeOutage: 5e8 } });
+  const rows = [1, 10].map((count) => row({ kept, totals: { count, conclusive: count }, wanted: count }));
+  expect(rows.map(({ notes, figures }) => [notes, figures.writeOutage])).toEqual([
+    [['Little was tested.'], 5e8],
+    [['Seed 1: Little was tested.'], undefined],
+  ]);
 });

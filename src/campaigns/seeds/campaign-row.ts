@@ -86,7 +86,7 @@ export function campaignRow({
     brief,
     sentence,
     ...(cause === undefined ? {} : { cause }),
-    notes: outcome.exitCode === 0 && outcome.reasons.length > 0 ? outcome.reasons : undefined,
+    notes: outcome.exitCode === 0 ? listNotes(outcome.reasons, kept, totals) : undefined,
     symptoms: exitCode === 1 && symptoms?.length !== 0 ? symptoms : undefined,
     failures: failed > 1 ? failed : (failures ?? failed),
     during,
@@ -96,9 +96,22 @@ export function campaignRow({
     ...(shrunk === undefined ? {} : { shrunk }),
     ...(totals.properties && { properties: totals.properties }),
     holds: kept?.holds ?? [],
-    figures: totals.figures,
+    figures: withWriteOutage(totals, kept),
   };
   return withKnownRow(row, outcome);
+}
+
+/** Only the saved run has caveats. The row links to its page, and so must not look better than that page. */
+function listNotes(reasons: readonly string[], kept: RunSummary | null, { count }: SeedTotals): RunSummary['notes'] {
+  const caveats = (kept?.notes ?? []).map((text) => (count === 1 ? text : `Seed ${kept?.seeds.first}: ${text}`));
+  const notes = [...new Set([...reasons, ...caveats])];
+  return notes.length === 0 ? undefined : notes;
+}
+
+/** Simulated seeds measure no outages. Their saved run does, and stands for the whole row if there is no other seed. */
+function withWriteOutage({ count, figures }: SeedTotals, kept: RunSummary | null): RunSummary['figures'] {
+  const writeOutage = kept?.figures.writeOutage;
+  return count === 1 && writeOutage !== undefined ? { ...figures, writeOutage } : figures;
 }
 
 type VerdictInput = Pick<CampaignRowInput, 'identity' | 'report' | 'kept' | 'totals'> & {
