@@ -5,7 +5,7 @@ import type { FaultImpact, FaultReport, RunReport } from '../src/report/run-repo
 import { formatGroupCounts, formatGroups } from './groups.ts';
 import { withObservedEnds } from './incidents.ts';
 
-/** Returns the faults with the ends that the timeline shows. */
+/** Returns the faults, each with the end time that the timeline shows. */
 export const listFaultRows = ({ faults, disruptions }: RunReport): readonly FaultReport[] =>
   withObservedEnds(faults, { disruptions });
 

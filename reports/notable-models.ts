@@ -36,7 +36,9 @@ export function notableModels({ models, consistency }: Pick<RunReport, 'models' 
 /** The models that readers look for besides a system's claim. */
 const commonModels: ReadonlySet<string> = new Set(['sequential', 'eventual']);
 
-/** Says whether a passing run satisfies sequential and eventual consistency. Leaves out a model that it has not decided. */
+/**
+ * Says whether a passing run satisfies sequential and eventual consistency. Leaves out a model that it has not decided.
+ */
 export function describeCommonModels({ models, outcome, checks }: RunReport): readonly string[] {
   const listModels = (verdict: boolean): readonly string[] =>
     models.flatMap(({ model, valid }) => (commonModels.has(model) && valid === verdict ? modelNoun(model) : []));

@@ -4,7 +4,7 @@ import type { RunSize, Shrinkage } from '../src/report/shrinkage.ts';
 
 const formatCalls = ({ operations, unit }: RunSize): string => pluralize(operations, unit ?? 'operation');
 
-/** Leaves out `seconds`, which is the length of a script, and would contradict the duration on the page of its run. */
+/** Formats a size without `seconds`. That is the length of the script, which differs from the run's duration. */
 export const formatRunSize = (size: RunSize, hasDisturbances: boolean = size.disturbances > 0): string =>
   [
     pluralize(size.faults, 'fault'),

@@ -74,8 +74,8 @@ export function clip(text: string, limit: number): string {
 const maxAdviceLength = 600;
 
 /**
- * Shortens a message that may quote a long error or value. A message ends with its advice, so this keeps the end as well as
- * the first `limit` characters.
+ * Shortens a message that may quote a long error or value. A message ends with its advice, so this keeps the end as
+ * well as the first `limit` characters.
  */
 export function abridge(text: string, limit: number): string {
   if (text.length <= limit + maxAdviceLength) return text;

@@ -7,9 +7,9 @@ const token = /(?:'[^']*'|"[^"]*"|\\.|\S)+|\s+/gs;
 const isAbsolute = (word = ''): boolean => /^'?\//.test(word);
 
 /**
- * An absolute path of the results folder is valid only on the machine that made the run. The command therefore loses such
- * a `--store`, and client/run-paths.ts replaces the absolute path of a run with the place where the reader has it.
- * `runs` maps the name of each run that the command may mention to its folder, relative to the page.
+ * An absolute path of the results folder is valid only on the machine that made the run. This function therefore
+ * removes an absolute `--store`, and client/run-paths.ts replaces the absolute path of a run with its path on the
+ * reader's machine. `runs` maps the name of each run that the command may mention to its folder, relative to the page.
  */
 export function shellCommand(command: string, runs: ReadonlyMap<string, string>): Content {
   const tokens = command.match(token) ?? [];

@@ -65,7 +65,9 @@ function describeResult(operation: Operation): string {
   return ` → ${clip(parts.join(' · '), maxCommandText)}`;
 }
 
-/** Says how often a race had a result that no serial order gives. Undefined if it had none, and for other operations. */
+/**
+ * Says how often a race had a result that no serial order gives. Undefined if it had none, and for other operations.
+ */
 export function describeUnexplained(operation: Operation): string | undefined {
   const ruled = readRace(operation);
   if (ruled === undefined || ruled.hits === 0) return undefined;

@@ -33,8 +33,9 @@ export function latencyCaption({ operations }: PlottedRun): string {
 }
 
 /**
- * Returns a caption such as `p99 latency: 5.00 ms without faults, 3.30 s during faults.` An operation counts for the time
- * at which it was invoked. One that was invoked while a fault was being injected or healed counts for neither.
+ * Returns a caption such as `p99 latency: 5.00 ms without faults, 3.30 s during faults.` Operations are classified by
+ * their invocation time. An operation that was invoked while a fault was being injected or healed counts for neither
+ * figure.
  */
 export function quantilesCaption({ operations, faults }: PlottedRun, run: Pick<RunReport, 'faults'>): string {
   const confirmed = run.faults.flatMap(({ confirmed: span }) =>
@@ -106,7 +107,9 @@ function sortedValues(
 
 type Period = Pick<FaultSpan, 'from' | 'to'>;
 
-/** Returns an array with 1 for each of `times` that lies in one of the periods, and 0 otherwise. `times` must be sorted. */
+/**
+ * Returns an array with 1 for each of `times` that lies in one of the periods, and 0 otherwise. `times` must be sorted.
+ */
 function findInside(times: Float64Array, periods: readonly Period[]): Uint8Array {
   const found = new Uint8Array(times.length);
   for (const { from, to } of periods) found.fill(1, lowerBound(times, from), lowerBound(times, to ?? Infinity));

@@ -92,7 +92,10 @@ function listedRow(
   };
 }
 
-/** Returns the time at which a row's runs had ended, in ISO 8601 format. A search may find its failure hours after its start. */
+/**
+ * Returns the time at which a row's runs had ended, in ISO 8601 format. A search may find its failure hours after its
+ * start.
+ */
 export const endedAt = ({ startedAt, seconds }: RunSummary): string =>
   new Date(Date.parse(startedAt) + 1000 * seconds).toJSON() ?? startedAt;
 

@@ -118,7 +118,9 @@ function describeExempt({ compared, exempt }: RaceKinds): readonly string[] {
     : [`These kinds of command raced only where no serial order is promised: ${joinNames(abridge(kinds.toSorted()))}.`];
 }
 
-/** A kind of command prevents a pass once the store has accepted it in this many races, and all of them were discarded. */
+/**
+ * A kind of command prevents a pass once the store has accepted it in this many races, and all of them were discarded.
+ */
 const minDiscards = 5;
 
 export const discardAdvice =

@@ -13,7 +13,9 @@ const mask = '[redacted]';
 const assignment =
   /(["']?)(?<![\w-])([\w-]+)(["']? *[:=] *|["'], *(?=["'])|["']? +(?![:=]))(?=("[^"\n]*"|'[^'\n]*'|[^\s"',;()]+(?![^\s"',;)])))/g;
 
-/** Whether a flag or a variable is named like a secret. This decides what is masked in every file that may be published. */
+/**
+ * Whether a flag or a variable is named like a secret. This decides what is masked in every file that may be published.
+ */
 export const isCredentialName = (name: string): boolean =>
   isSecretName(name) ||
   /(?:encryption|private|access|master|signing)[-_]?key$/i.test(name) ||

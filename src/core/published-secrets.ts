@@ -1,7 +1,7 @@
 /**
- * Masks the values that may be secrets in the files that people publish: logs and bug reports. These values are known by
- * where they come from, such as harness's environment, and many are no secrets at all. Unlike the declared secrets of
- * `secrets.ts`, they therefore stay in everything that a verdict or a replay depends on.
+ * Masks the values that may be secrets in the files that people publish: logs and bug reports. These values are
+ * selected by their source, such as harness's environment, so many of them are harmless. Unlike the declared secrets of
+ * `secrets.ts`, they are therefore not masked in histories, plans or data folders.
  */
 import { ignoreErrors } from './errors.ts';
 import { isCredentialName } from './hide-credentials.ts';
@@ -13,10 +13,10 @@ const masks = new Map<string, string>();
 /** Built on first use after a change. Each group of the pattern belongs to the value with the same index. */
 let compiled: { readonly pattern: RegExp; readonly values: readonly string[] } | undefined;
 
-/** A pattern with a much longer text would not compile. */
+/** A longer value is matched in parts, because a very long pattern would not compile. */
 const maxPartLength = 1000;
 
-/** A value keeps its first mask. */
+/** Registers values to mask. A value that is already registered keeps its mask. */
 export function addMaskedValues(values: readonly MaskedValue[]): void {
   for (const [value, mask] of values) {
     if (masks.has(value)) continue;
@@ -37,7 +37,7 @@ function listUrlPasswords(text: string): readonly string[] {
 const ordinaryName =
   /^(?:\w*PATH|HOME|(?:OLD)?PWD|SHELL|TERM\w*|LANG\w*|LC_\w+|TZ|USER|LOGNAME|HOSTNAME|TMPDIR|XDG_\w+|_|NODE(?:_ENV|_OPTIONS)?|npm_(?:package|lifecycle)_\w+|COMPOSE_\w+)$/;
 
-/** Masks each long value, and each long password in a URL, by the name of its variable. */
+/** Returns the mask `${NAME}` for each long value of a variable, and for each long password in its URLs. */
 export const maskVariables = (variables: readonly (readonly [name: string, value: string])[]): readonly MaskedValue[] =>
   variables.flatMap(([name, value]) => {
     if (ordinaryName.test(name) && !isCredentialName(name)) return [];
@@ -46,11 +46,11 @@ export const maskVariables = (variables: readonly (readonly [name: string, value
     return parts.filter(({ length }) => length >= minDistinctLength).map((part) => [part, `\${${name}}`] as const);
   });
 
-/** A name such as SORT_KEY often holds an ordinary word. */
+/** Whether a setting holds a secret. A name such as SORT_KEY often holds an ordinary word, so its value decides. */
 const isSecret = (name: string, value: string): boolean =>
   isCredentialName(name) && (!/key$/i.test(name) || value.length >= minDistinctLength || /\d/.test(value));
 
-/** Masks the values of the flags and variables that are named like secrets, and the passwords in their URLs. */
+/** Returns masks for the values of flags and variables that are named like secrets, and for the passwords in URLs. */
 export function maskSettings(settings: readonly (readonly [name: string, value: string])[]): readonly MaskedValue[] {
   return settings
     .flatMap(([name, value]) => [...(isSecret(name, value) ? [value] : []), ...listUrlPasswords(value)])
@@ -61,7 +61,7 @@ export function maskSettings(settings: readonly (readonly [name: string, value: 
 /** A shorter value, such as `1` or `yes`, occurs everywhere. */
 const minLength = 4;
 
-/** `applies` selects the values to mask. By default, all are. */
+/** Replaces the registered values in `text` with their masks. `applies` selects the values; the default is all. */
 export function maskValues(text: string, applies: (value: string) => boolean = () => true): string {
   if (masks.size === 0) return text;
   const { pattern, values } = (compiled ??= compile());

@@ -133,8 +133,8 @@ export const minDataTimeoutMs = 5_000;
 
 /**
  * Returns how long a call may watch the idle store for late data, after a run of the race and after a serial run. That
- * time is not part of `maxRaceSeconds`. A search takes only a short look, which saves it from shrinking a race whose data
- * is merely late. The full wait comes before a violation is confirmed.
+ * time is not part of `maxRaceSeconds`. The stage `search` watches only briefly, to avoid shrinking a race whose data
+ * is merely late. The stage `confirm` waits for the full timeout.
  */
 export function planWatches({ stage, dataTimeoutMs = minDataTimeoutMs }: RaceCommand): {
   readonly raceMs: number;
@@ -190,8 +190,8 @@ export type RaceRun = {
   /** When each command was sent and answered, on a logical clock that ticks at each of those events. */
   readonly spans: readonly (readonly [sent: number, answered: number])[];
   /**
-   * The commands whose refusal or error a serial order must give too. It leaves out an abort, a refusal during a fault, and
-   * the refusal of a request whose repetition was in flight.
+   * The indexes of the commands whose refusal or error must also occur in a serial order. It leaves out aborts,
+   * refusals during a fault, and the refusal of a request whose repetition was in flight.
    */
   readonly unexcused?: readonly number[];
   /** The store's data after the race. Missing if a fault or an error prevented reading it. */

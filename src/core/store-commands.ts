@@ -22,7 +22,7 @@ const displayNames: ReadonlyMap<string, string> = new Map([
   [readDump, 'dump'],
 ]);
 
-/** Returns the name of a history's function for pages and messages. The three above occur in no user's definition. */
+/** Returns the display name of a history's function. It differs only for the three internal functions above. */
 export const nameFunction = (f: string): string => displayNames.get(f) ?? f;
 
 /**

@@ -10,11 +10,11 @@ export class BlockedAttempts {
   readonly #attempts = new Map<string, BlockedAttempt>();
   readonly #loopback = new Map<number, BlockedAttempt>();
   readonly #ownPorts = new Set<number>();
-  /** Adds the latest attempts. Set by an environment that learns of them only by asking. */
+  /** Fetches and adds the latest attempts. Set by an environment that has to poll for them. */
   collect: (() => Promise<void>) | undefined;
 
   add(attempt: BlockedAttempt): void {
-    // A name without a dot is that of a node or a service, which the run itself may lack.
+    // A name without a dot usually belongs to a node or a service, and not to a host outside the run.
     if (attempt.kind === 'lookup' && !attempt.target.includes('.')) return;
     const key = `${attempt.kind} ${attempt.target}`;
     if (!this.#attempts.has(key) && this.#attempts.size < maxAttempts) this.#attempts.set(key, attempt);
@@ -41,7 +41,7 @@ export class BlockedAttempts {
 
 const maxAttempts = 1000;
 
-/** Hands the result of `listMachinePorts` to a process that has a network namespace of its own. */
+/** The environment variable that passes the result of `listMachinePorts` into another network namespace. */
 export const machinePortsVariable = 'HARNESS_MACHINE_PORTS';
 
 /** Returns the TCP ports on which this machine's servers listen. */

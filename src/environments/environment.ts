@@ -60,7 +60,7 @@ export interface Environment {
 export interface MachineLimitation {
   /** Why something does not work on this machine. It follows the word "because". */
   readonly cause: string;
-  /** A sentence without its period. */
+  /** How to remove the limitation, as a sentence without a final period. */
   readonly fix?: string | undefined;
 }
 

@@ -28,7 +28,9 @@ export interface ProgramLaunch {
    * ...".
    */
   readonly onRefusal?: (call: string) => void;
-  /** If set, a supervised server can change none of the machine's files, and this function learns what it has tried. */
+  /**
+   * If set, a supervised server can change none of the machine's files, and this function gets each blocked attempt.
+   */
   readonly onBlocked?: ((attempt: BlockedAttempt) => void) | undefined;
   /**
    * If this is a function, a supervised program is told where to write its assertions, and the function receives them.

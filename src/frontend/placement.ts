@@ -1,6 +1,6 @@
 /**
- * Decides whether a simulation or a confined run takes place on this machine or in the control container. A command asks before it prints or
- * saves anything, so that the container can run it from the start.
+ * Decides whether a simulation or a confined run takes place on this machine or in the control container. A command
+ * decides this before it prints or saves anything, so that the container can run it from the start.
  */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -55,7 +55,9 @@ export async function choosePlacement(needs: SupervisedKind, known?: MachineLimi
   return { kind: 'container', cause, engine };
 }
 
-/** Turns the error of a run that this machine cannot confine into `ContainerNeeded`, or adds why no container can help. */
+/**
+ * Turns the error of a run that this machine cannot confine into `ContainerNeeded`, or adds why no container can help.
+ */
 export async function placeUnconfined(error: unknown, options: PlacedOptions): Promise<unknown> {
   if (!(error instanceof ConfinementUnavailable)) return error;
   const { limitation, test } = error;

@@ -100,7 +100,9 @@ async function runSweep(view: View, signal: AbortSignal): Promise<Result> {
   return { ...runResult(recordedOutcome(outcome, record), run, setup.store), repeatCommand: row.repeat };
 }
 
-/** Saves the partial result of a running sweep, so that `runs` and `merge` can show its findings even if it is killed. */
+/**
+ * Saves the partial result of a running sweep, so that `runs` and `merge` can show its findings even if it is killed.
+ */
 function recordOpenSearch(view: View, result: SweepResult): void {
   const { shard } = view.options;
   const outcome = judge(result, view.options);

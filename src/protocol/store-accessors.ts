@@ -47,7 +47,10 @@ export function launchNode({ name, origin }: StoreSystem, context: LaunchContext
 export const isBuiltIn = (system: System): boolean =>
   system.kind === 'store' && system.origin.kind === 'launched' && system.origin.isBuiltIn === true;
 
-/** Keeps a node's named secrets out of its logs. A definition may generate them anew in each process that loads it. */
+/**
+ * Registers the secrets in a node's flags and variables, so that logs mask them. Call it for every launch, because a
+ * definition may generate new secrets in each process that loads it.
+ */
 export function maskLaunch({ command, environment = {} }: NodeLaunch): void {
   const variables = Object.fromEntries(
     Object.entries<unknown>(environment).map(([name, value]) => [name, String(value)]),

@@ -53,15 +53,15 @@ export interface ConnectionContext {
   readonly folderOf?: (node: NodeId) => string | undefined;
   /** Called for each TCP connection that a JavaScript client of a Compose project opens. */
   readonly onConnect?: (endpoint: Endpoint) => void;
-  /** Set in a confined run. Decides on each connection of a JavaScript client. */
+  /** Set in a confined run. Allows, blocks or relays each connection of a JavaScript client. */
   readonly route?: ClientRoute | undefined;
   /** Kubernetes only: returns the settings of the pod that clients reach at this endpoint. */
   readonly settingsOf?: (endpoint: Endpoint) => (PodCredentials & Pick<NodeLaunch, 'environment'>) | undefined;
 }
 
 /**
- * Gets `host:port` or the path of a Unix socket. Returns whether the client connects to it directly, or the path of a
- * socket that relays the connection.
+ * Decides how the client reaches an address, which is `host:port` or the path of a Unix socket: directly, not at all,
+ * or through the Unix socket `relay`.
  */
 export type ClientRoute = (address: string) => 'direct' | 'blocked' | { readonly relay: string };
 

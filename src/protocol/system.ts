@@ -197,7 +197,9 @@ interface StoreChecks {
   readonly converges?: boolean;
   /** The longest time that the replicas may take to agree. Default: three minutes. */
   readonly convergesWithin?: Duration;
-  /** Calls `run`. What the store's clients print meanwhile goes to `log`, and only its first lines reach the terminal. */
+  /**
+   * Calls `run`. What the store's clients print meanwhile goes to `log`, and only its first lines reach the terminal.
+   */
   readonly captureClientOutput?: <T>(log: (entry: string) => void, run: () => T) => T;
   /** Whether the other nodes must serve, whichever leader is cut off. Default: false. */
   readonly anyMajorityServes?: boolean;

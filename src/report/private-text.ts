@@ -21,7 +21,7 @@ const notSecret =
 /** `hideCredentials` takes no value that starts with a parenthesis, so this mark protects the text after it. */
 const guard = '(\u{E000}';
 
-/** Masks the declared secrets, and the values that may be secrets because of where they come from. */
+/** Masks the declared secrets, and the possible secrets of `core/published-secrets.ts`. */
 export const hideKnownSecrets = (text: string): string => redact(maskValues(redactDistinct(text)));
 
 /** Masks the known secrets, and each value whose name or format reveals a credential, such as `token=abc`. */

@@ -543,7 +543,7 @@ export interface FaultReport {
    * checked.
    */
   readonly impact?: FaultImpact;
-  /** The operations in the time `confirmed`. */
+  /** The operations during the period `confirmed`. */
   readonly served: ServedOperations;
   /** Nanoseconds from `endedAt` until the next write of a value was acknowledged; null if none was. */
   readonly recovery: number | null;
@@ -580,9 +580,9 @@ export interface FaultImpact {
 }
 
 /**
- * Counts operations during a fault. `ok` counts those that started and succeeded in that time. `all` also includes those
- * that failed, timed out or were blocked until the fault healed. Operations that merely happened to be in flight at its
- * start or end are not counted.
+ * Counts operations during a fault. `ok` counts those that started and succeeded in that time. `all` also includes
+ * those that failed, timed out or were blocked until the fault healed. Operations that merely happened to be in flight
+ * at its start or end are not counted.
  */
 export interface Served {
   readonly ok: number;

@@ -46,8 +46,8 @@ export interface RunSummary {
   /** A sentence that names the faults and disturbances required to reproduce the failure. Set only for a shrunk run. */
   readonly cause?: string | undefined;
   /**
-   * What weakens a pass: the caveats of a run, or the inconclusive seeds, excused events and incomplete checks of a batch,
-   * with one entry per kind.
+   * The warnings of a pass: the caveats of a run, or the inconclusive seeds, excused events and incomplete checks of a
+   * batch, with one entry per kind.
    */
   readonly notes?: readonly string[] | undefined;
   /** The symptoms of the failures that made the exit code 1, before shrinking. Missing if they are unknown. */
@@ -106,8 +106,8 @@ export interface Figures {
   /** The writes among `served`. Missing if there are none. */
   readonly servedWrites?: Served;
   /**
-   * The longest outage of writes, in the cluster or in one of its groups, in nanoseconds. Missing if there was no fault,
-   * or if outages were not measured, as in a batch of simulated seeds.
+   * The longest outage of writes, in the cluster or in one of its groups, in nanoseconds. Missing if there was no
+   * fault, or if outages were not measured, as in a batch of simulated seeds.
    */
   readonly writeOutage?: number;
   /**

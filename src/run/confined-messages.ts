@@ -31,7 +31,7 @@ export type Instruction =
   | { readonly kind: 'completed'; readonly plan: RunPlan }
   | { readonly kind: 'abort'; readonly reason: string | null };
 
-/** An error keeps its class if that is listed here. A subclass comes before its parent. */
+/** The error classes that are preserved between the processes. A subclass must come before its parent. */
 const errorClasses = [
   BlockedError,
   UnsupportedError,
@@ -65,7 +65,7 @@ export const toFailure = (error: unknown): Report => ({
   stack: error instanceof Error ? error.stack : undefined,
 });
 
-/** Recreates the error of `toFailure`. The abort of `signal` has no class of its own. */
+/** Recreates the error of `toFailure`. If `signal` is aborted, an error of an unlisted class becomes its reason. */
 export function toError(
   { errorClass, message, stack }: Report & { readonly kind: 'failed' },
   signal: AbortSignal,

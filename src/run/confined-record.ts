@@ -1,7 +1,7 @@
 /**
  * Records a run in a confined process, which has the store's client and starts its nodes. That process loads the user's
- * definition again, and calls `recordHere`. Everything else stays in harness's own process: the plan, the verdict and the
- * reports.
+ * definition again, and calls `recordHere`. Everything else stays in harness's own process: the plan, the verdict and
+ * the reports.
  */
 import { addAbortListener } from 'node:events';
 import { mkdirSync } from 'node:fs';

@@ -35,7 +35,7 @@ export class ConfinementUnavailable extends UnsupportedError {
 }
 
 /**
- * Says what confines a run: nothing, the environment's own cluster, or a process that the environment starts for the
+ * Returns what confines a run: nothing, the environment's own cluster, or a process that the environment starts for the
  * run. A built-in store reaches nothing outside its run, so it also runs on a machine that cannot confine.
  * @throws ConfinementUnavailable
  */
@@ -79,7 +79,7 @@ function advise(attempts: readonly BlockedAttempt[]): string {
 }
 
 /**
- * harness cannot know whether a blocked attempt has caused a failure, and must not blame the store for that.
+ * Withholds the verdict of a run that a blocked attempt may have affected, so that the store is not blamed for it.
  * @throws BlockedError if the run has such an attempt and has not passed, unless it was only cut short.
  */
 export function requireUnaffected({ events, test }: Recording, { exitCode, headline }: RunReport['outcome']): void {
@@ -94,8 +94,8 @@ export function requireUnaffected({ events, test }: Recording, { exitCode, headl
 }
 
 /**
- * A run whose cluster is not ready at the start can no longer pass, so a blocked attempt already decides its result.
- * Ending it there saves the minutes that it would wait for a recovery and for the final reads.
+ * Ends a run early if its cluster is not ready at the start and an attempt has been blocked. Such a run cannot get a
+ * verdict, and would otherwise wait minutes for a recovery and for the final reads.
  */
 export class BlockedStart {
   readonly #stop = new AbortController();
@@ -115,7 +115,7 @@ export class BlockedStart {
   }
 }
 
-/** Starts the message of a failed start with the attempts that may have caused it. */
+/** Turns a UsageError, such as a failed start, into a BlockedError that names the attempts that may have caused it. */
 export function addBlocked(error: unknown, attempts: readonly BlockedAttempt[]): unknown {
   if (!(error instanceof UsageError) || attempts.length === 0) return error;
   return new BlockedError(

@@ -103,7 +103,7 @@ export interface Recorded {
   readonly inputs: FinishedRun['inputs'];
   readonly warnings: readonly string[];
   readonly saveError: string | null;
-  /** What the store or its client has tried to reach outside a confined run, and may have needed. */
+  /** The blocked attempts to reach outside a confined run, except those that `worksWithout` lists. */
   readonly blocked: readonly BlockedAttempt[];
 }
 

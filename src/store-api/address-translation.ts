@@ -1,10 +1,10 @@
 /**
- * Redirects and blocks the connections of a JavaScript client. Client libraries share no option for that, but all of them
- * connect through `Socket.connect`.
+ * Redirects and blocks the connections of a JavaScript client. Client libraries share no option for that, but all of
+ * them connect through `Socket.connect`.
  *
- * A client may use the addresses of a Compose file. Nodes announce each other by service name, which this machine cannot
- * resolve, and a published port on localhost may belong to the user's own project. In a confined run, a client may reach
- * nothing outside the run.
+ * A client may use the addresses of a Compose file. Nodes announce each other by service name, which this machine
+ * cannot resolve, and a published port on localhost may belong to the user's own project. In a confined run, a client
+ * may reach nothing outside the run.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Socket } from 'node:net';
@@ -28,7 +28,7 @@ const openedByFiles = new Set<string>();
 const formatTarget = (target: Target): string =>
   'path' in target ? resolve(target.path) : `${target.host.toLowerCase()}:${target.port}`;
 
-/** Writes `host:port` or the path of a socket in the form in which addresses are compared. */
+/** Returns the canonical form of `host:port` or of a socket's path, so that addresses can be compared. */
 export const normalizeAddress = (address: string): string =>
   address.includes('/') ? resolve(address) : address.toLowerCase().replace(/^localhost:/, '127.0.0.1:');
 

@@ -1,6 +1,7 @@
 /**
- * Keeps the output of a store's client from burying the verdict. A library may print a stack trace for every failed attempt
- * to reconnect, and a fault causes hundreds of those. The terminal gets the first lines, and the run's log gets the output.
+ * Keeps the output of a store's client from burying the verdict. A library may print a stack trace for every failed
+ * attempt to reconnect, and a fault causes hundreds of those. The terminal gets the first lines, and the run's log gets
+ * up to a million characters.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { redact } from '../core/secrets.ts';

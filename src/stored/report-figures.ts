@@ -21,8 +21,8 @@ export function upgradeFigures(file: Fields): RunReport {
 }
 
 /**
- * The time in which a fault was confirmed was not stored, so its whole time stands in for it. The earliest versions did
- * not count the reads either, which are therefore estimated from all operations and the writes.
+ * These reports lack the period `confirmed`, so the fault's whole duration is used instead. If the count of reads is
+ * missing too, it is estimated as all operations minus the writes.
  */
 function upgradeFault({ during, writes, served, ...fault }: FormerFault): FaultReport {
   const all = during.ok + during.fail + during.info;

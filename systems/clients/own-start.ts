@@ -3,8 +3,9 @@ import type { NodeSetup } from '../../src/core/command-steps.ts';
 import { quoteText } from './shell-text.ts';
 
 /**
- * Whether a script can safely start the node in another folder and at another port. The node must be one program, because
- * the script signals only that, and must name no secret and no path outside its folder. It must need no files, which a bug report does not quote.
+ * Whether a script can safely start the node in another folder and at another port. The node must be one program,
+ * because the script signals only that, and must name no secret and no path outside its folder. It must not need
+ * `files`, because a bug report does not quote them.
  */
 function isMovable({ command, environment, files, folder, client, image, build }: NodeSetup): boolean {
   const text = [...command, ...Object.values(environment)].join('\n');

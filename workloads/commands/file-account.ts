@@ -73,7 +73,9 @@ export function accountForFile(
   return { lines, gap: findUnsent(sent.at(-1), answered.size, summary) ?? gap };
 }
 
-/** Names a setting that may explain a rejection: an earlier file changed it, and the rejected command's file did not. */
+/**
+ * Names a setting that may explain a rejection: an earlier file changed it, and the rejected command's file did not.
+ */
 function describeResets(
   { resets = [] }: FileSummary,
   answered: ReadonlyMap<string, readonly Operation[]>,

@@ -11,8 +11,8 @@ interface TimedStep {
   readonly at: number;
   readonly step: CommandStep;
   /**
-   * The step as a line of text, such as `(read all data)`. Missing for the end of an `admin` fault, which has nothing to
-   * undo.
+   * The step as a line of text, such as `(read all data)`. Missing for the end of an `admin` fault, which has nothing
+   * to undo.
    */
   readonly line?: string;
 }

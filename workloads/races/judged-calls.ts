@@ -35,8 +35,8 @@ function judgeCall(operation: Operation): Judged {
  * - All races after a call with an unknown outcome.
  * - All races after a fault that the store need not survive, such as a corrupted file.
  *
- * Once a racing command has had an error without a fault, it could take effect at any time. From then on, no result counts
- * as unexplained.
+ * Once a racing command has had an error without a fault, it could take effect at any time. From then on, no result
+ * counts as unexplained.
  */
 export function judgeCalls(calls: readonly Operation[], { faults }: RunContext): readonly Judged[] {
   const end = Math.min(
@@ -54,12 +54,12 @@ export function judgeCalls(calls: readonly Operation[], { faults }: RunContext):
     );
 }
 
-/** Whether a racing command had an error with an unknown outcome, although the race was not meant to meet a fault. */
+/** Whether a racing command had an error with an unknown outcome, outside the stage `fault`. */
 export const hasError = ({ stage, record }: Judged): boolean => stage !== 'fault' && record.interruption !== undefined;
 
 /**
- * Groups the calls by the drawn race that they examine: its first runs, and any shrinking and confirmation. It leaves out
- * an examination that ended with late data, because the workload has then started it again.
+ * Groups the calls by the drawn race that they examine: its first runs, and any shrinking and confirmation. It leaves
+ * out an examination that ended with late data, because the workload has then started it again.
  */
 export function listExaminations(judged: readonly Judged[]): readonly (readonly Judged[])[] {
   const groups: Judged[][] = [];

@@ -43,8 +43,8 @@ export class RaceCalls extends Calls {
   }
 
   /**
-   * Runs a race, and compares its results with the serial orders. Returns undefined if the whole test run must end. A call
-   * with an unknown outcome ends it, because a command without a reply could still arrive during a later race.
+   * Runs a race, and compares its results with the serial orders. Returns undefined if the whole test run must end. A
+   * call with an unknown outcome ends it, because a command without a reply could still arrive during a later race.
    */
   *race(race: Race, stage: RaceCommand['stage'], runs: number, goal: Goal = {}): Steps<Result | undefined> {
     for (let attempt = 0; attempt < retries.attempts; attempt++) {

@@ -9,8 +9,8 @@ import type { FaultyRace } from './faulty-races.ts';
 import { type Judged, listExaminations } from './judged-calls.ts';
 
 /**
- * Whether commands of different sessions were in flight at once in some repetition of the race. A repetition in which the
- * store rejected every command does not count.
+ * Whether commands of different sessions were in flight at once in some repetition of the race. A repetition in which
+ * the store rejected every command does not count.
  */
 function hasOverlapped({ race, record }: Judged): boolean {
   const owners = listOwners(race);
@@ -24,8 +24,8 @@ function hasOverlapped({ race, record }: Judged): boolean {
 }
 
 /**
- * Whether the result of a race depends on which session goes first. The first two serial runs show this: one runs session A
- * and then B, and the other runs B and then A.
+ * Whether the result of a race depends on which session goes first. The first two serial runs show this: one runs
+ * session A and then B, and the other runs B and then A.
  */
 const hasOrderMattered = ({
   race,
@@ -39,7 +39,7 @@ const hasOrderMattered = ({
   backward !== undefined &&
   compareSerialRuns(forward, backward) !== undefined;
 
-/** Returns the first call of each drawn race. A race is also discarded if the attempt to confirm its anomaly was. */
+/** Returns the first call of each drawn race. A race also counts as discarded if its confirmation was discarded. */
 function listDrawn(judged: readonly Judged[]): {
   readonly checked: readonly Judged[];
   readonly discarded: readonly Judged[];
@@ -69,8 +69,8 @@ export function countRaces(judged: readonly Judged[], faulty: readonly FaultyRac
 }
 
 /**
- * Lists the kinds of the racing commands that the store has accepted in some run. A command without any recorded reply is
- * included, because its own effect may be what ended the first run.
+ * Lists the kinds of the racing commands that the store has accepted in some run. A command without any recorded reply
+ * is included, because its own effect may be what ended the first run.
  */
 function listAcceptedKinds(syntax: RaceSyntax, { race, record }: Judged): readonly string[] {
   const accepted = race.sessions.flat().filter((_, command) => {

@@ -1,8 +1,8 @@
 /**
  * Generates the calls of the workload `races`. It draws one race after another, each a few concurrent commands. If no
  * serial order explains a result, it shrinks that race at once, which takes milliseconds on the running store. It then
- * repeats the smallest race many times, to rule out chance. It does the same with the first refusal or error that only a
- * race gives.
+ * repeats the smallest race many times, to rule out chance. It does the same with the first refusal or error that only
+ * a race gives.
  */
 import { type Race, type RaceSyntax, confirmation } from '../../src/core/race.ts';
 import { simplifyRace } from '../../src/core/races/race-syntax.ts';
@@ -85,7 +85,8 @@ export class RaceSearch {
 
   /** Runs a race, and shrinks and confirms it if no serial order explains a result. Returns whether the run can go on. */
   *#examine(drawn: Race): Steps<boolean> {
-    // The loop ends, because late data raises the settling time, and no data counts as late once that is at its maximum.
+    // The loop ends, because late data raises the settling time, and no data counts as late once that is at its
+    // maximum.
     for (;;) {
       const first = yield* this.#calls.race(drawn, 'search', runs.search);
       if (first === undefined) return false;
@@ -96,7 +97,7 @@ export class RaceSearch {
     }
   }
 
-  /** Pursues what the first runs of a race have shown, and returns the last result. */
+  /** Shrinks and confirms an anomaly or a refusal from the first runs of a race, and returns the last result. */
   *#follow(drawn: Race, first: Result): Steps<Result | undefined> {
     if (first.hits > 0 && !hasError(first)) {
       // Shrinking must keep two sessions if the anomaly is a result that no serial order explains. If the anomaly is

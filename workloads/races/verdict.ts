@@ -186,7 +186,10 @@ const findManyDiscards = ({ checked, discarded }: RaceCounts, example: readonly 
       ].join(' ')
     : undefined;
 
-/** `late` has at most one sentence about late data, which makes races slow, so that fewer fit into the time limit. */
+/**
+ * Returns why too few races were useful for a pass. `late` has at most one sentence about late data, which slows the
+ * races, so that fewer fit into the time limit.
+ */
 function findShortage(
   { overlapped, compared, orderMattered }: RaceCounts,
   late: readonly string[],

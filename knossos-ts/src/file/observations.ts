@@ -177,8 +177,8 @@ export class ResultTracker {
   #hasObservation = false;
   #hasGrown = false;
   /**
-   * The elements that were read before the first update started. If an update adds one of them, the read has observed
-   * it, which the models without real time allow.
+   * The elements that were read before the first update started. Models that ignore real time allow such a read to
+   * observe a later update that adds the element.
    */
   readonly #earlyElements = new Set<ValueKey>();
   #ignored: FileAnalysis['ignoredResults'];

@@ -2,8 +2,8 @@ import { quoteLiteral } from '../../../src/core/shell-quote.ts';
 import type { PageWindow } from './dom.ts';
 
 /**
- * Makes the commands on a page that was opened from disk name the folders beside it, and not those of the machine that
- * made the runs. A served page does not know where its files are, and keeps the recorded paths.
+ * If the page was opened from disk, replaces the recorded run folders in its commands with their current paths. A
+ * served page does not know where its files are, and keeps the recorded paths.
  */
 export function correctRunPaths({ document, location }: PageWindow): void {
   if (location.protocol !== 'file:') return;

@@ -17,7 +17,9 @@ const maxOperations = 60;
 const maxValueLength = 48;
 /** The width of a character of the labels' monospace font, in pixels. */
 const characterWidth = 7.9;
-/** A picture up to this width is scaled to fit a wide screen, so that the whole cycle is visible. A wider one scrolls. */
+/**
+ * A picture up to this width is scaled to fit a wide screen, so that the whole cycle is visible. A wider one scrolls.
+ */
 const maxScaledWidth = 1400;
 const margin = 28;
 

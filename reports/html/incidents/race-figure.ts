@@ -16,7 +16,7 @@ const block = (title: string, lines: readonly string[]): Markup =>
     <pre tabindex="0">${lines.length === 0 ? 'none' : lines.map((line) => [clip(line, maxLength), '\n'])}</pre>
   </div>`;
 
-/** A step with the rows that it covers, from `first` until before `end`. */
+/** A step with the table rows that it covers, from `first` inclusive to `end` exclusive. */
 interface PlacedStep extends RaceStep {
   readonly first: number;
   readonly end: number;
@@ -35,7 +35,7 @@ function placeSteps({ steps, isScheduled }: RaceEvidence): readonly PlacedStep[]
   });
 }
 
-/** `steps` are those of one session. A transaction stays open between its steps, and is drawn so. */
+/** Renders one row of the session that has `steps`. A transaction's box continues between its steps. */
 function laneCell(steps: readonly PlacedStep[], row: number): Content {
   const last = steps.findLast(({ first }) => first <= row);
   if (last?.first === row) {

@@ -21,8 +21,8 @@ import { withContext } from './story-context.ts';
 import { Timeline, clientOf, findSentences } from './timeline.ts';
 
 /**
- * The maximum number of clients with their own lane, which is higher for those with an operation in the story. The other
- * clients share one lane.
+ * The maximum number of clients with their own lane. `withOperation` applies if more than `any` clients have an
+ * operation in the story. The other clients share one lane.
  */
 const maxClientLanes = { any: 4, withOperation: 12 };
 /** In a pass with more nodes than this, the nodes outside the story join the shared lane. */

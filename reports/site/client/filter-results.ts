@@ -11,7 +11,7 @@ export interface Choice {
 /** The data attributes of a result element. */
 export type ResultData = { readonly [name in 'title' | 'system' | 'nemesis' | 'result']?: string | undefined };
 
-/** Whether a name that was given to `--nemesis` stands for the `wanted` one, as `kill:primary` and `all` do for `kill`. */
+/** Whether a value of `--nemesis` includes the `wanted` nemesis, as `kill:primary` and `all` include `kill`. */
 const includesNemesis = (name: string, wanted: string): boolean =>
   name === wanted || name.startsWith(`${wanted}:`) || (name === 'all' && wanted !== 'none');
 

@@ -54,7 +54,7 @@ export const listSettings = ({ options }: Tested): readonly string[] =>
 
 export const nameOf = (setting: string): string => setting.replace(/^(?:system|workload)\./, '').replace(/=.*/s, '');
 
-/** Masks the settings again, because an entry may have been saved when fewer names counted as secrets. */
+/** Returns a key for what was tested. It masks the settings again, because an older version masked fewer names. */
 const identify = (tested: Tested): string =>
   JSON.stringify([tested.system, tested.workload, listSettings(tested).map(hideCredentials).toSorted()]);
 

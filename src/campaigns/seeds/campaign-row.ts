@@ -101,14 +101,14 @@ export function campaignRow({
   return withKnownRow(row, outcome);
 }
 
-/** Only the saved run has caveats. The row links to its page, and so must not look better than that page. */
+/** Returns the batch's reasons and the saved run's caveats, so that the row shows every warning of the linked page. */
 function listNotes(reasons: readonly string[], kept: RunSummary | null, { count }: SeedTotals): RunSummary['notes'] {
   const caveats = (kept?.notes ?? []).map((text) => (count === 1 ? text : `Seed ${kept?.seeds.first}: ${text}`));
   const notes = [...new Set([...reasons, ...caveats])];
   return notes.length === 0 ? undefined : notes;
 }
 
-/** Simulated seeds measure no outages. Their saved run does, and stands for the whole row if there is no other seed. */
+/** Adds the saved run's write outage if the row has only that seed. Unsaved simulated seeds measure no outages. */
 function withWriteOutage({ count, figures }: SeedTotals, kept: RunSummary | null): RunSummary['figures'] {
   const writeOutage = kept?.figures.writeOutage;
   return count === 1 && writeOutage !== undefined ? { ...figures, writeOutage } : figures;

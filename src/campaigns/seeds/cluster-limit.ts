@@ -28,7 +28,7 @@ export function followIdleTime(slots: Slots, cores: number): Disposable {
   let last = { idleMs: readIdleMs(), at: performance.now() };
   return setInterval(() => {
     const now = { idleMs: readIdleMs(), at: performance.now() };
-    // If more cores were chosen than the search may use, the surplus must stay idle.
+    // `chooseCores` may pick more cores than the search may use. Do not count the extra cores as idle.
     const idle = ((now.idleMs - last.idleMs) / (now.at - last.at) - (chosen.size - cores)) / cores;
     last = now;
     if (idle < idleFractions.lower) slots.limit = Math.max(min, slots.limit - 1);

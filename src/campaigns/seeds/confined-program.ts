@@ -1,4 +1,6 @@
-/** The entry point of the process in which a confined run on local processes is recorded. See `run/confined-record.ts`. */
+/**
+ * The entry point of the process in which a confined run on local processes is recorded. See `run/confined-record.ts`.
+ */
 import { getEachMessage, sendMessage } from 'execa';
 import { invariant } from '../../core/errors.ts';
 import { local } from '../../environments/local/local.ts';

@@ -67,7 +67,8 @@ export class IsolatedWorker {
   #process: ReturnType<typeof spawn> | undefined;
 
   /**
-   * `maxCores` pins the child to the cores of `chooseCores`. All workers of this process with the same value use the same cores.
+   * `maxCores` pins the child to the cores of `chooseCores`. All workers of this process with the same value use the
+   * same cores.
    */
   constructor(maxCores?: number) {
     this.#maxCores = maxCores;

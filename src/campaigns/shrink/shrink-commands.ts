@@ -56,7 +56,7 @@ export async function shrinkCommands(settings: Settings, session: ShrinkSession)
   return await new CommandShrinker(settings, session, places, original).shrink();
 }
 
-/** `original` ends at the failure, but the size must agree with the report of the run, which goes on after it. */
+/** Returns the size of the original run as its report counts it. `original` itself ends at the failure. */
 function measureOriginal(original: Candidate, { report, history }: Settings['recorded']): RunSize {
   const size = measureSequence(original, history.at(-1)?.time ?? 0);
   const { commandTally: tally, faults } = report;

@@ -164,7 +164,7 @@ type EnvironmentFailure =
    */
   | { readonly kind: 'spin'; readonly node: string; readonly message: string }
   | { readonly kind: 'external-pause'; readonly node: NodeId; readonly at: Instant }
-  /** What the store or its client has tried to reach outside a confined run. Such a run either passes or has no verdict. */
+  /** The blocked attempts to reach outside a confined run. Such a run either passes or has no verdict. */
   | { readonly kind: 'blocked'; readonly attempts: readonly BlockedAttempt[] }
   /** The log in which a node records its suspicions cannot be read. */
   | { readonly kind: 'unreadable-log'; readonly node: NodeId; readonly error: string };

@@ -35,7 +35,8 @@ export function explain(race: Race, model: RaceModel, run: RaceRun, findRun: Fin
   const { unexcused = [] } = run;
   const strict = findOrder(race, model, run, findRun, unexcused);
   if (strict.kind !== 'unexplained' || unexcused.length === 0) return strict;
-  // The refusals may be aborts that the client has not marked, so the result is a violation only if it is wrong either way.
+  // The refusals may be aborts that the client has not marked. The result is therefore a violation only if no order
+  // explains it even without the refused commands.
   const lenient = findOrder(race, model, run, findRun, []);
   return lenient.kind === 'explained' ? { kind: 'refused' } : lenient;
 }
@@ -72,7 +73,9 @@ export interface RaceRuling {
   readonly hits: number;
   /** Whether the unexplained results have recurred often enough to rule out chance. See `confirmation`. */
   readonly isConfirmed: boolean;
-  /** The results that are allowed except for a refusal or an error that only the race gives, the most frequent first. */
+  /**
+   * The results that are allowed except for a refusal or an error that only the race gives, the most frequent first.
+   */
   readonly refused: RaceRecord['results'];
   /** Whether the race has no verdict, for example because the serial runs were nondeterministic or incomplete. */
   readonly isDiscarded: boolean;

@@ -40,9 +40,9 @@ export const isRefusal = (reply: Reply): reply is Extract<Reply, { refused: stri
 export const isUnknown = (reply: Reply): reply is Extract<Reply, { unknown: string }> => 'unknown' in reply;
 
 /**
- * Lists all allowed orders, the most likely first. A refused command may be absent, like the victim of a deadlock, unless
- * it is `required`. It may also be present, because a store can refuse a command after a part of it has taken effect. The
- * same holds for a command with an unknown outcome.
+ * Lists all allowed orders, the most likely first. A refused command may be absent, like the victim of a deadlock,
+ * unless it is `required`. It may also be present, because a store can refuse a command after a part of it has taken
+ * effect. The same holds for a command with an unknown outcome.
  */
 export function listOrders(
   run: RaceRun,

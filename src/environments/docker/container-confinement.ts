@@ -1,4 +1,7 @@
-/** Confines a run in containers: cuts its containers off from other hosts, and decides on the client's connections. */
+/**
+ * Confines a run in containers: cuts its containers off from other hosts, and allows or blocks the client's
+ * connections.
+ */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError, clauseOf, ignoreErrors } from '../../core/errors.ts';
@@ -11,7 +14,7 @@ import type { RunContext } from './node-containers.ts';
 import type { Sidecar } from './sidecar/sidecar.ts';
 
 export interface RunningContainers {
-  /** Returns the owners of all network namespaces, by the name of their node or service. */
+  /** Returns the sidecars, which own the network namespaces, by the name of their node or service. */
   listSidecars(): ReadonlyMap<string, Sidecar>;
   listClientPorts(): readonly number[];
   /** Returns the addresses at which this machine reaches the nodes. */
@@ -31,7 +34,7 @@ export class ContainerConfinement {
     blocked.collect = () => this.#collect();
   }
 
-  /** May be called repeatedly. */
+  /** Installs the firewall rules in every sidecar. Only the first call has an effect. */
   readonly cutOff = (): Promise<void> => (this.#cut ??= this.#cutOff());
 
   async #cutOff(): Promise<void> {
@@ -66,8 +69,8 @@ export class ContainerConfinement {
 }
 
 /**
- * A read-only bind mount is not copied, so a Unix socket in it leads to a server outside the run, which no firewall rule
- * blocks.
+ * Refuses a read-only bind mount that contains a Unix socket. Such a mount is not copied, so the socket leads to a
+ * server outside the run, and no firewall rule blocks it.
  * @throws UsageError
  */
 export function requireNoSockets({ service, mounts }: ComposeService): void {

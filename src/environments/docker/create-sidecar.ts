@@ -3,7 +3,9 @@ import { clockFile } from './launch.ts';
 import type { RunContext, SidecarSettings } from './node-containers.ts';
 import { Sidecar, sidecarEntrypoint } from './sidecar/sidecar.ts';
 
-/** Creates the network sidecar of a node or another service, without starting it. `publishedPort` is the clients' port. */
+/**
+ * Creates the network sidecar of a node or another service, without starting it. `publishedPort` is the clients' port.
+ */
 export async function createSidecar(
   { parts, run, labels, network, assertions }: RunContext,
   owner: string,

@@ -1,6 +1,6 @@
 /**
- * Starts the process in which a confined run has its client and its nodes. The supervisor creates the namespaces
- * (`supervisor/native/isolation/confinement.c`).
+ * Starts the process that runs the client and launches the nodes of a confined run. The supervisor creates the
+ * namespaces (`supervisor/native/isolation/confinement.c`).
  */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
@@ -23,7 +23,8 @@ class PrivateFolder implements Disposable {
   readonly temporary = join(this.path, 'tmp');
 
   constructor() {
-    // A node may switch to another user. The supervisor opens `changes` to all users, so it is one level down.
+    // A node may switch to another user, and must still reach `temporary`. The supervisor makes `changes`
+    // world-writable, so it is inside the private folder `settings`.
     chmodSync(this.path, 0o711);
     mkdirSync(this.temporary);
     chmodSync(this.temporary, 0o1777);

@@ -1,4 +1,6 @@
-/** Reads the log of the monitor that watches this process and its children (`supervisor/native/isolation/monitor.c`). */
+/**
+ * Reads the log of the monitor that watches this process and its children (`supervisor/native/isolation/monitor.c`).
+ */
 import { createReadStream, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -79,7 +79,7 @@ export interface NodePlatform {
   corrupt?(node: NodeId, corruption: Corruption): Promise<string>;
   /** Returns the data folder that harness has created for a store's node, as the node sees it. */
   folderOf?(node: NodeId): string | undefined;
-  /** Set in a confined run whose nodes start unconfined. Cuts them off from everything outside the run, for good. */
+  /** Set in a confined run whose nodes start unconfined. Permanently cuts them off from everything outside the run. */
   readonly cutOff?: (() => Promise<void>) | undefined;
   /** Set in a confined run. */
   readonly routeClient?: ClientRoute | undefined;

@@ -51,7 +51,9 @@ export async function recordExploration(recording: ExploreRecording, result: Exp
   return { ...runResult(recordedOutcome(report.outcome, record), run, setup.store), repeatCommand: repeat };
 }
 
-/** Saves the partial result of a running search, so that `runs` and `merge` can show its failures even if it is killed. */
+/**
+ * Saves the partial result of a running search, so that `runs` and `merge` can show its failures even if it is killed.
+ */
 export function recordOpenSearch(recording: ExploreRecording, result: ExploreResult): void {
   const { options, rows } = recording;
   const { shard } = options;

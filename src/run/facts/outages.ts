@@ -146,9 +146,9 @@ const countUpTo = (sorted: ArrayLike<number>, at: number): number =>
   findFirstIndex(sorted.length, (index) => (sorted[index] as number) > at);
 
 /**
- * A rejected write, such as a cas that found another value, is a success. But a store that cannot write may still reject
- * writes, as a read-only replica does. This function therefore removes each rejection that completed between two failed
- * writes, unless a write has changed data between those. `writes` must be sorted by invocation.
+ * A rejected write, such as a cas that found another value, is a success. But a store that cannot write may still
+ * reject writes, as a read-only replica does. This function therefore removes each rejection that completed between two
+ * failed writes, unless a write has changed data between those. `writes` must be sorted by invocation.
  */
 function withoutRejectionsAmidFailures(writes: readonly Operation[]): readonly Operation[] {
   const changes = Float64Array.from(writes.filter(hasChangedData), ({ completedAt }) => completedAt).toSorted();
@@ -163,10 +163,10 @@ function withoutRejectionsAmidFailures(writes: readonly Operation[]): readonly O
 }
 
 /**
- * `listGaps` starts a gap with its first call, but writes are only some of the calls. This function moves the start of each
- * gap back to the previous successful write, unless the clients had paused their writes for longer than `maxIdle`.
- * Clients that were blocked in reads had not paused: the longest `total` gap before the first write also counts, if it is
- * longer than the time between the two.
+ * `listGaps` starts a gap with its first call, but writes are only some of the calls. This function moves the start of
+ * each gap back to the previous successful write, unless the clients had paused their writes for longer than `maxIdle`.
+ * Time in which the clients were blocked in reads is not such a pause. The longest `total` gap before the first write
+ * therefore counts too, if it is longer than the time from its end to that write.
  */
 function fromLastSuccess(gaps: readonly Gap[], total: readonly Gap[]): readonly Gap[] {
   const indexAt = (time: number): number => findFirstIndex(total.length, (index) => (total[index] as Gap).from >= time);

@@ -2,9 +2,9 @@
  * Counts the operations that were served during faults. The table of faults, the availability of a run and its row in
  * the index all take their figures from here.
  *
- * An operation is served during a fault if it succeeded and `isWithin` the fault, which is also the rule of the coverage
- * check. It is unserved if it overlapped that time, and failed, timed out or was blocked until the healing. Any other
- * operation was merely in flight at the fault's start or end, and is not counted.
+ * An operation is served during a fault if it succeeded and `isWithin` the fault, which is also the rule of the
+ * coverage check. It is unserved if it overlapped that time, and failed, timed out or was blocked until the healing.
+ * Any other operation was merely in flight at the fault's start or end, and is not counted.
  */
 import type { Operation } from 'knossos-ts';
 import { findFirstIndex } from '../../core/binary-search.ts';
@@ -16,7 +16,9 @@ import { isWrite } from './writes.ts';
 export interface ServedInRun {
   /** The counts of each fault, in the order of the faults. */
   readonly byFault: readonly ServedOperations[];
-  /** The counts of all faults. An operation counts once even if faults overlap, and as served if it was in any of them. */
+  /**
+   * The counts of all faults. An operation counts once even if faults overlap, and as served if it was in any of them.
+   */
   readonly total: ServedOperations;
 }
 

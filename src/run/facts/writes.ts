@@ -1,4 +1,4 @@
-/** Tells the writes of a history from its reads, for every figure that counts them separately. */
+/** Distinguishes the writes of a history from its reads, for every figure that counts them separately. */
 import { type Operation, effectsOf } from 'knossos-ts';
 
 /** Whether the operation asked to change data, whatever its outcome. A rejected cas is therefore a write. */

@@ -13,7 +13,9 @@ import type { Test } from '../plan/plan.ts';
 import { learnSecrets } from './learn-secrets.ts';
 import { listLaunches, listServices } from './node-starts.ts';
 
-/** Returns how each node was started, for the `script` hook of a definition. It is empty unless the system is a store. */
+/**
+ * Returns how each node was started, for the `script` hook of a definition. It is empty unless the system is a store.
+ */
 export function listStarts(test: Test): readonly NodeSetup[] {
   const { system, plan } = test;
   if (system.kind !== 'store') return [];
@@ -41,8 +43,9 @@ export function describeSetup(test: Test): StoreSetup | undefined {
 /**
  * Masks the secrets in the script of a bug report. `steps` are the commands that the script repeats.
  *
- * A script from the user's own hook may contain any secret. A built-in client's script can only get a short one from the
- * steps. So only those are masked in it, and the password `root` does not break its line `mysql --user=root`.
+ * A script from the user's own hook may contain any secret. In a built-in client's script, a short secret can come only
+ * from the steps, so it is masked only if they contain it. Otherwise the password `root` would break the line `mysql
+ * --user=root`.
  */
 export function hideInScript({ system }: Test, script: string, steps: readonly string[]): string {
   const isOwn = system.kind === 'store' && system.commands?.hasOwnScript === true;

@@ -58,8 +58,8 @@ export type FileEntry<Command = Json> = { readonly line: number } & (
        */
       readonly session?: string;
       /**
-       * Set if the command is not part of the text, but restores this setting for the next file of a folder. It is not sent
-       * after a single file.
+       * Set if the command is not part of the text, but restores this setting for the next file of a folder. It is not
+       * sent after a single file.
        */
       readonly resets?: string;
       /** The names in `session` whose objects this command removes, so that they are not created again. */
@@ -109,8 +109,8 @@ export interface CommandFields<C, Address> {
    */
   readonly clientMayReach?: readonly string[];
   /**
-   * The addresses, host names and paths outside the run that the store tries to reach but does not need, as for telemetry.
-   * They stay blocked, but a failed run keeps its verdict. `*` matches any text.
+   * The addresses, host names and paths outside the run that the store tries to reach but does not need, as for
+   * telemetry. They stay blocked, but a failed run keeps its verdict. `*` matches any text.
    */
   readonly worksWithout?: readonly string[];
   /** Runs the store's own integrity check on this node. Returns the problem that it found, or nothing. */

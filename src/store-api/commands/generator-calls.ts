@@ -20,8 +20,8 @@ const script = new Script('call()');
 let context: { call?: () => unknown } | undefined;
 
 /**
- * The timeout runs on a thread with a new event loop, and Node aborts if that cannot open its six or so files. The rest is a
- * margin for other threads.
+ * The number of file descriptors that must be free. The timeout runs on a thread with a new event loop, which needs
+ * about six, and Node aborts without them. The rest is a margin for other threads.
  */
 const spareFiles = 12;
 

@@ -53,8 +53,8 @@ export function describeSession(
 }
 
 /**
- * The settings that decide which objects a statement finds and may use, each with a pattern for the statements that change
- * it. Any migration may be the first of a deployment, so it must not inherit them from the previous file.
+ * The settings that decide which objects a statement finds and may use, each with a pattern for the statements that
+ * change it. Any migration may be the first of a deployment, so it must not inherit them from the previous file.
  */
 const fileSettings = [
   {

@@ -2,7 +2,7 @@
  * Cuts a container off from everything outside its run, with iptables rules for outgoing packets. They also stop the
  * connections that are already open.
  *
- * Docker's `internal` networks are no alternative. That setting cannot change after the start, and a project may
+ * Docker's `internal` networks would not work here. That setting cannot change after the start, and a project may
  * download packages while it starts. With older engines, such a network also still reaches this machine.
  */
 import { readFileSync } from 'node:fs';
@@ -23,10 +23,11 @@ const remember = `-m hashlimit --hashlimit-name ${table} --hashlimit-mode dstip,
 export async function cutOff(flavour: string, { subnet, gateway, clientPorts }: OwnNetwork): Promise<void> {
   const rules = [
     '-o lo -j RETURN',
-    // The client's connections come through a published port or from the gateway, and must get their replies.
+    // Allow replies to the client, which connects through a published port or from the gateway. A source port outside
+    // Linux's default ephemeral range marks a packet as a reply.
     ...clientPorts.map((port) => `-p tcp --sport ${port} -j RETURN`),
     `-d ${gateway} -p tcp ! --sport 32768:60999 -j RETURN`,
-    // The engine's name server forwards lookups. If they succeed, a blocked connection shows its address.
+    // Allow DNS queries, so that a connection to a host name is attempted, and its address is recorded.
     '-p udp --dport 53 -j RETURN',
     `-d ${gateway} -j BLOCKED`,
     `! -d ${subnet} -j BLOCKED`,

@@ -14,7 +14,7 @@ export type SidecarRequest =
   | { readonly kind: 'sockets' }
   /** Blocks all outgoing packets that would leave the run. */
   | ({ readonly kind: 'cut-off' } & OwnNetwork)
-  /** Returns the addresses of the connections that have been blocked since then. */
+  /** Returns the addresses of the connections that have been blocked since `cut-off`. */
   | { readonly kind: 'blocked' }
   /** Replaces the content of the file atomically. */
   | { readonly kind: 'write'; readonly path: string; readonly text: string }

@@ -1,7 +1,7 @@
 /**
  * An _enclosure_ is a sandbox of Linux namespaces for real, untraced processes. The supervisor creates it without root
- * (`supervisor/native/isolation/enclosure.c`). Its processes reach no other host, use none of the machine's ports or sockets, and
- * write only to memory. They all end when the command that it was created for exits.
+ * (`supervisor/native/isolation/enclosure.c`). Its processes reach no other host, use none of the machine's ports or
+ * sockets, and write only to memory. They all end when the command that it was created for exits.
  */
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';

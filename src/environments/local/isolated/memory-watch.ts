@@ -1,4 +1,4 @@
-/** The files of isolated processes are in memory, so each cluster may have only a limited amount of them. */
+/** Limits the size of each cluster's files, because isolated processes keep their files in memory. */
 import { lstatSync, readdirSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ export const clusterBytes: number = 2 ** 30;
 
 const measureIntervalMs = 250;
 
-/** Files may disappear while they are counted. */
+/** Returns the allocated bytes of a file or folder. It skips files that disappear meanwhile. */
 function measure(path: string): number {
   const stats = ignoreErrors(() => lstatSync(path));
   const names = stats?.isDirectory() === true ? (ignoreErrors(() => readdirSync(path)) ?? []) : [];

@@ -20,7 +20,10 @@ export interface StreamsOptions extends HostLinksOptions {
    * this function is not given, `watch` sees no messages.
    */
   readonly serviceOf?: ((host: StreamHost) => string) | undefined;
-  /** Set in a confined run. Outside a simulation, a host without an image would share the machine's loopback interface. */
+  /**
+   * Set in a confined run. The loopback connections of a host without an image are recorded too, because outside the
+   * simulation they would reach the machine's servers.
+   */
   readonly confinement?:
     | { readonly blocked: BlockedAttempts; nameOf(host: StreamHost): string; hasImage(host: StreamHost): boolean }
     | undefined;

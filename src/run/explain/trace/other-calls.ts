@@ -1,6 +1,6 @@
 /**
- * The proof of a cycle is complete without any other call on its keys. A step that only serves such a call would seem to
- * belong to the proof, so the story leaves it out.
+ * Removes unrelated calls from the story of a dependency cycle. The proof needs no other call on its keys, and a step
+ * that handles such a call would seem to belong to the proof.
  */
 import { effectsOf } from 'knossos-ts';
 import { isClient } from '../../../report/message-trace.ts';
@@ -10,8 +10,8 @@ import { messagesOf } from './operation-events.ts';
 import { type StoryEvent, type StorySources, logPrecision } from './story-event.ts';
 
 /**
- * Removes the steps that handle a request of another call, or that store only values which the proof does not have. A step
- * that is evidence itself stays.
+ * Removes the steps that handle a request of another call, or that store only values which the proof does not have. A
+ * step that is evidence itself stays.
  */
 export function withoutOtherCalls(
   steps: readonly StoryEvent[],

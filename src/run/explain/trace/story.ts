@@ -18,7 +18,7 @@ import { type StoryEvent, type StorySources, afterLines, scores } from './story-
 import { writeEvents } from './write-events.ts';
 import { styleOf } from './story-style.ts';
 
-/** The operations of the proof get further sentences if they do not fit. */
+/** The length of a story. It is exceeded only to include all operations of the proof. */
 const maxSentences = 8;
 
 /** Events with a lower score are left out even if there is room. */
@@ -87,7 +87,8 @@ function collectEvents(sources: StorySources): readonly StoryEvent[] {
     ...faultEvents(sources),
     ...steps,
     ...(steps.some(({ evidence }) => evidence === 'warning') ? [] : warningEvents(sources)),
-    // A proof that ignores time spans many other calls on its keys, so a message does not matter merely because it names one of them.
+    // A proof that ignores time spans many other calls on its keys, so mentioning such a key does not make a message
+    // relevant.
     ...messageEvents(focus, messages, nodes, isKeyLogged).filter(
       ({ score, evidence }) => !ignoresTime(focus.incident) || score > scores.droppedWithKey || evidence !== undefined,
     ),

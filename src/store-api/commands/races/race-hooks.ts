@@ -14,8 +14,8 @@ export interface RaceHooks<C, Address, Command = Json, Description = Json> exten
   prepare?(client: C, address: Address): Promise<void>;
   reset(client: C, address: Address): Promise<unknown>;
   /**
-   * Returns the reply. Throw `Refused` if the store has rejected the command, and `Aborted` if it has done so because of a
-   * concurrent command.
+   * Returns the reply. Throw `Refused` if the store has rejected the command, and `Aborted` if it has done so because
+   * of a concurrent command.
    */
   run(client: C, command: Command, address: Address, turn: Turn): Promise<unknown>;
   /**

@@ -99,8 +99,8 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
 
   /**
    * Resets the store, and runs all sessions concurrently. Returns one result, unless the race sends `copies` of a read:
-   * then it returns one result for each distinct reply to that read. After an error with an unknown outcome, its session
-   * sends nothing more, and the result has no data.
+   * then it returns one result for each distinct reply to that read. After an error with an unknown outcome, its
+   * session sends nothing more, and the result has no data.
    */
   async runAtOnce(): Promise<readonly RaceRun[]> {
     const { sessions, setup } = this.#command.race;
@@ -239,7 +239,7 @@ export class RaceRunner<C, Address> implements AsyncDisposable {
     return this.disconnect();
   }
 
-  /** Notes which refusals and errors of a run a serial order must give too. */
+  /** Sets `unexcused`: the refusals and errors of the run that must also occur in a serial order. */
   #addUnexcused(run: RaceRun): RaceRun {
     const { replies, spans } = run;
     // A service may refuse a request while another one with the same id is in progress.

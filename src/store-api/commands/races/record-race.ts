@@ -122,7 +122,8 @@ class Recorder {
   }
 
   /**
-   * Repeats the race until only its data is wrong, or at most a few times, and then watches whether the data changes.
+   * Repeats the race until no recorded serial run explains its result, or at most `confirmation.runs` times. Then
+   * watches whether the data changes.
    * @throws LateData if it does.
    */
   async lookForLateData(): Promise<void> {
@@ -139,8 +140,8 @@ class Recorder {
 
   /**
    * Repeats a suspicious race, alternating with its serial orders, until the unexplained result has recurred
-   * `confirmation.hits` times. Gives up if that result is rarer than one in `command.runs`. If only the data is wrong, it
-   * once waits for the store to correct it.
+   * `confirmation.hits` times. Gives up if that result is rarer than one in `command.runs`. If only the data is wrong,
+   * it waits once for the store to correct it.
    */
   async confirm(): Promise<void> {
     const random = seeded(JSON.stringify(this.#command.race));
@@ -190,7 +191,7 @@ class Recorder {
     if (lateMs !== undefined) throw new LateData(lateMs);
   }
 
-  /** False if every run already waits as long for its data as a store may take. */
+  /** Whether the settling time is still below the timeout for late data. */
   get #maySettleLonger(): boolean {
     const { settlesForMs, dataTimeoutMs = minDataTimeoutMs } = this.#command;
     return settlesForMs < dataTimeoutMs;

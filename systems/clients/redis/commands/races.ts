@@ -116,8 +116,8 @@ const weigh = (commands: readonly CommandDescription[]): readonly CommandDescrip
   commands.flatMap((one) => Array.from({ length: countKeys(one.arguments) > 1 ? multiKeyWeight : 1 }, () => one));
 
 /**
- * Matches the errors that depend on the state of the server instead of the data. Redis never aborts a command because of a
- * conflict, but the transactions of RocksDB in Kvrocks can.
+ * Matches the errors that depend on the state of the server instead of the data. Redis never aborts a command because
+ * of a conflict, but the transactions of RocksDB in Kvrocks can.
  */
 const transient =
   /^(?:BUSY|LOADING|TRYAGAIN|CLUSTERDOWN|MASTERDOWN|NOREPLICAS) |Resource busy|Operation failed\. Try again/;

@@ -160,8 +160,8 @@ const shell: SqlShell = {
 };
 
 /**
- * The errors that a concurrent transaction causes: a row changed since it was read (1020), a lock timeout (1205), a deadlock
- * (1213), a table rebuilt since the snapshot (1412), and a write conflict in TiDB (9007).
+ * The errors that a concurrent transaction causes: a row changed since it was read (1020), a lock timeout (1205), a
+ * deadlock (1213), a table rebuilt since the snapshot (1412), and a write conflict in TiDB (9007).
  */
 const aborts: ReadonlySet<unknown> = new Set([1020, 1205, 1213, 1412, 9007]);
 
@@ -197,8 +197,8 @@ export const mysql: SqlDialect = {
   races: {
     model: 'serializable',
     session: (level) => [`SET SESSION TRANSACTION ISOLATION LEVEL ${level}`],
-    // Only at the level serializable does a transaction lock what it reads, so that its keys are checked against the rows
-    // that it has seen.
+    // Below serializable, a transaction does not lock the rows that it reads. Its keys are then checked against rows
+    // outside its snapshot, so a key violation can be an abort.
     isAbort: (error, model) =>
       aborts.has(errnoOf(error)) || (model === 'snapshot-isolation' && keyErrors.has(errnoOf(error))),
     shortLockWaits: ['SET innodb_lock_wait_timeout = 1, lock_wait_timeout = 1'],

@@ -103,7 +103,8 @@ export const postgres: SqlDialect = {
     model: 'serializable',
     session: (level) => [`SET default_transaction_isolation = '${level}'`],
     // These are a serialization failure, a deadlock and a lock timeout. Unique and foreign keys are checked against the
-    // latest rows instead of the snapshot, so their violation can be a serialization failure too (section 13.5 of the manual).
+    // latest rows instead of the snapshot, so their violation can be a serialization failure too (section 13.5 of the
+    // manual).
     isAbort: (error) => ['40001', '40P01', '55P03', '23505', '23503'].includes(codeOf(error)),
     shortLockWaits: ["SET deadlock_timeout = '30ms'"],
     hasSavepoints: true,

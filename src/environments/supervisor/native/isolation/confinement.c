@@ -31,7 +31,8 @@ static void replace_file(const char *source, const char *target) {
 }
 
 // Makes all files read-only, apart from those in `folders`, in a private /tmp and /dev/shm, and in the kernel's file
-// systems, through which harness injects faults. Call it in the folder that confinement_run describes.
+// systems, through which harness injects faults. The working directory must be the private folder (see confinement_run
+// in isolation.h).
 static void mount_files(char *const folders[], size_t count) {
   int *copies = resize(NULL, count * sizeof *copies);
   for (size_t i = 0; i < count; i++) copies[i] = mounts_copy(folders[i]);

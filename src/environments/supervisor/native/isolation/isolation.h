@@ -107,10 +107,10 @@ enum {
   CAP_TO_MASK(CAP_SYS_PTRACE)
 };
 
-// Makes directory_enter protect the machine's files from a program that has a network.
+// Makes directory_enter mount the machine's files read-only for a server.
 void directory_confine(void);
 bool directory_is_confined(void);
-// Calls `enter`. If that fails, ends with the setting that forbids user namespaces.
+// Calls `enter`. If that fails, exits with an error that names the setting that forbids user namespaces.
 void directory_require_namespaces(bool (*enter)(void));
 // Finds out whether directory_enter may use namespaces.
 void directory_probe(void);
@@ -134,7 +134,7 @@ extern const ChangingCall changing_calls[CHANGING_CALL_COUNT];
 
 // Reads up to a page of a process's memory, and returns how many bytes it got.
 size_t outside_read(pid_t pid, uint64_t address, void *bytes, size_t length);
-// Whether the system call is about to fail because its file is the machine's. If so, sets `path`.
+// Whether the system call is about to fail because its file is on a read-only mount of the machine. If so, sets `path`.
 bool outside_find_write(pid_t pid, long number, const uint64_t arguments[], char path[PATH_MAX]);
 // Whether the address names a socket of one of the machine's servers. If so, sets `path`.
 bool outside_find_socket(pid_t pid, const struct sockaddr_un *address, char path[PATH_MAX]);
@@ -143,7 +143,8 @@ bool outside_find_host(const unsigned char *query, size_t length, char name[NAME
 
 // monitor.c
 
-// An address that is reserved for documentation. `local/namespace-network.ts` has it too.
+// The address of the monitor's name server, from a range that is reserved for documentation. It must match
+// `local/namespace-network.ts`.
 #define NAME_SERVER "192.0.2.53"
 #define RESOLVER_SETTINGS "nameserver " NAME_SERVER "\n"
 

@@ -45,7 +45,7 @@ typedef union {
 } OneDescriptor;
 
 static int log_file;
-// The TCP ports on which a process of the command has listened.
+// The ports that a process of the command has passed to bind, for TCP or UDP.
 static bool is_bound[UINT16_MAX + 1];
 
 // Appends a record to the log; `local/monitor-log.ts` reads it. `pid` is 0 if the process is unknown.
@@ -118,7 +118,8 @@ static int check_socket_call(pid_t pid, const struct seccomp_data *call) {
   const __u64 *name = call->args + (call->nr == SYS_sendto ? 4 : 1);
   const size_t length = MIN((socklen_t)name[1], sizeof(SocketAddress));
   SocketAddress address = {0};
-  // The monitor may lack the permission to read the address. Its length then has to show that it is not a path.
+  // The monitor may lack the permission to read the address. Then allow the call only if it is a bind, or if the length
+  // is that of an IP address.
   if (outside_read(pid, name[0], &address, length) < length)
     return length == sizeof address.v4 || length == sizeof address.v6 || call->nr == SYS_bind ? 0 : EACCES;
   const bool is_ip = address.any.sa_family == AF_INET || address.any.sa_family == AF_INET6;

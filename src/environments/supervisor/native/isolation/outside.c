@@ -26,7 +26,7 @@ const ChangingCall changing_calls[CHANGING_CALL_COUNT] = {
 };
 
 size_t outside_read(pid_t pid, uint64_t address, void *bytes, size_t length) {
-  // A read stops only between two parts, so split it where the mapping may end.
+  // process_vm_readv transfers each iovec wholly or not at all, so split the read at the page boundary.
   const size_t first = MIN(length, MIN_PAGE_BYTES - address % MIN_PAGE_BYTES);
   const struct iovec parts[] = {{(void *)address, first}, {(void *)(address + first), length - first}};
   const ssize_t count = process_vm_readv(pid, &(struct iovec){bytes, length}, 1, parts, COUNT(parts), 0);

@@ -82,7 +82,7 @@ static bool write_map(int process, const char *name, uint64_t own, FILE *outer) 
   return write_file(process, name, (const char *)map.bytes, map.length);
 }
 
-// A process may map its own group only after this call.
+// The kernel lets an unprivileged process write gid_map only after setgroups has been denied.
 static bool deny_setgroups(int process) { return write_file(process, "setgroups", "deny", strlen("deny")); }
 
 static bool create_namespace(int process) {
