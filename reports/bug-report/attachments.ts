@@ -18,7 +18,7 @@ export function describeAttachments({ definingFiles, starts }: Attachable): read
     ...(nodeFiles.length === 0
       ? []
       : [
-          `- The files that a node needs in its folder before it starts: ${joinNames(nodeFiles.map(codeSpan))}. The run's folder has them in \`nodes/NAME/data\`, with the paths and addresses of the run.`,
+          `- The files that a node needs in its folder before it starts: ${joinNames(nodeFiles.map(codeSpan))}. If the run has kept its data, they are in \`nodes/NAME/data\`, with the paths and addresses of the run.`,
         ]),
   ];
   const advice = 'This report quotes no files. Before you send it, remove the passwords from these, and attach them:';

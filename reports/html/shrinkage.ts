@@ -27,7 +27,7 @@ export function shrinkageNote({ name, plan, shrunk, counts }: RunReport): Conten
   return html`<div class="shrinkage" data-shrinkage>
     <p>
       ${shrunkTo(shrunk)} <b>${after}</b> from ${original} (${before}).${describeAnomalyChange(shrunk)}
-      ${added > 0 && `That leaves out ${pluralize(added, 'operation')} of the final checks.`}
+      ${added > 0 && `These counts exclude ${pluralize(added, 'operation')} of the final checks.`}
       ${!isComplete && 'Shrinking is incomplete, so a smaller run may exist.'}
     </p>
     ${

@@ -83,7 +83,7 @@ export interface CommandTally {
 
 const maxListed = 12;
 
-const abridge = (kinds: readonly string[]): readonly string[] =>
+const abridgeKinds = (kinds: readonly string[]): readonly string[] =>
   kinds.length > maxListed ? [...kinds.slice(0, maxListed - 1), `${kinds.length - maxListed + 1} more kinds`] : kinds;
 
 /** Returns one line about the commands and one about the comparisons, or else the lines about the races. */
@@ -92,7 +92,7 @@ export function describeCommandCounts(counts: CommandCounts): readonly string[] 
   if (races !== undefined) return [describeRaces(races), ...(raceKinds === undefined ? [] : describeExempt(raceKinds))];
   const kinds = Object.entries(accepted).toSorted((one, other) => other[1] - one[1]);
   const total = kinds.reduce((sum, [, count]) => sum + count, 0);
-  const listed = abridge(kinds.map(([kind, count]) => `${formatCount(count)} ${kind}`));
+  const listed = abridgeKinds(kinds.map(([kind, count]) => `${formatCount(count)} ${kind}`));
   return [
     `The store accepted ${formatCount(total)} of ${pluralize(commands, 'command')}${total === 0 ? '' : `: ${joinNames(listed)}`}.`,
     describeComparisons(comparisons),
@@ -115,7 +115,9 @@ function describeExempt({ compared, exempt }: RaceKinds): readonly string[] {
   const kinds = Object.keys(exempt).filter((kind) => !Object.hasOwn(compared, kind));
   return kinds.length === 0
     ? []
-    : [`These kinds of command raced only where no serial order is promised: ${joinNames(abridge(kinds.toSorted()))}.`];
+    : [
+        `These kinds of command raced only where no serial order is promised: ${joinNames(abridgeKinds(kinds.toSorted()))}.`,
+      ];
 }
 
 /**
@@ -135,8 +137,8 @@ export function findUnjudgedKinds({ raceKinds }: CommandCounts, example: readonl
     .filter(([kind, count]) => count >= minDiscards && !Object.hasOwn(raceKinds?.compared ?? {}, kind))
     .map(([kind, count]) => `${kind} (${pluralize(count, 'race')})`);
   if (kinds.length === 0) return undefined;
-  const gap = `every race in which the store accepted ${joinNames(abridge(kinds))} was discarded, because its serial runs varied or did not finish.`;
-  return [gap, ...example, `${discardAdvice}. To go without a kind of command, add --set avoid=KIND`].join(' ');
+  const gap = `every race in which the store accepted ${joinNames(abridgeKinds(kinds))} was discarded, because its serial runs varied or did not finish.`;
+  return [gap, ...example, `${discardAdvice}. To skip a kind of command, add --set avoid=KIND`].join(' ');
 }
 
 function describeComparisons({ stable, replicas, rejected, verify, skipped }: Comparisons): string {

@@ -96,8 +96,8 @@ export const isJob = ({ name, exits }: Member, all: readonly Member[]): boolean 
     dependencies.some(({ service, condition }) => service === name && condition === 'service_completed_successfully'),
   );
 
-/** Matches a flag and its value, in a command or in a variable such as REDIS_ARGS. */
-const flagPattern = /(?<!\S)--([\w-]+)[= ]+(?!--)(?:"([^"]*)"|'([^']*)'|([^\s;]+))/g;
+/** Matches a flag with one or two dashes, and looks ahead to its value, in a command or in a variable such as REDIS_ARGS. */
+const flagPattern = /(?<!\S)(-[\w-]{2,})(?=[= ]+(?!--)(?:"([^"]*)"|'([^']*)'|([^\s;]+)))/g;
 
 type Started = Pick<Member, 'environment' | 'command'> & Partial<Pick<Member, 'entrypoint'>>;
 
@@ -110,7 +110,7 @@ export const listSettings = (members: readonly Started[]): readonly (readonly [n
     );
     const flags = [words.join(' '), ...Object.values(environment)]
       .flatMap((text) => [...text.matchAll(flagPattern)])
-      .map(([, name = '', ...values]) => [`--${name}`, values.join('')] as const);
+      .map(([, name = '', ...values]) => [name, values.join('')] as const);
     return [...Object.entries(environment), ...flags].filter(
       ([, value]) => !/^(?:yes|no|true|false|[01])$/i.test(value),
     );

@@ -4,6 +4,7 @@ import {
   HarnessError,
   InterruptedStart,
   Interruption,
+  StartupError,
   UnsupportedError,
   UsageError,
   messageOf,
@@ -35,6 +36,7 @@ export type Instruction =
 const errorClasses = [
   BlockedError,
   UnsupportedError,
+  StartupError,
   UsageError,
   MachineError,
   InterruptedStart,

@@ -1,7 +1,7 @@
 /** Decides where a run is confined, and what a blocked attempt means for its verdict. */
 import type { HistoryEvent } from 'knossos-ts';
 import { BlockedError, UnsupportedError, UsageError } from '../core/errors.ts';
-import { type BlockedAttempt, describeBlocked } from '../core/observed/blocked.ts';
+import { type BlockedAttempt, describeBlocked, maxNamed } from '../core/observed/blocked.ts';
 import { describeObservation } from '../core/observed/observation-text.ts';
 import { ofKind } from '../core/observed/observations.ts';
 import type { BlockedAttempts } from '../environments/blocked-attempts.ts';
@@ -66,15 +66,16 @@ export function listRelevant(attempts: readonly BlockedAttempt[], system: System
 }
 
 function advise(attempts: readonly BlockedAttempt[]): string {
+  const targets = attempts.slice(0, maxNamed).map(({ target }) => JSON.stringify(target));
   const writes = attempts.filter(({ kind }) => kind === 'write');
   return [
     ...(writes.length < attempts.length
       ? [
-          "Start each server that the store needs as a part of the run: as a role, or as a service of a Compose project. If only your client needs the address, add it to the definition's clientMayReach.",
+          "Start each server that the store needs as a part of the run: as a role, or as a service of a Compose project. If only your client needs the address, add it to the definition's clientMayReach, which applies to test on real nodes.",
         ]
       : []),
     ...(writes.length > 0 ? ["Keep the store's files in the node's folder."] : []),
-    `If the store works without it, as with telemetry or a cache, add to the definition: worksWithout: [${JSON.stringify(attempts[0]?.target)}]`,
+    `If the store works without it, as with telemetry or a cache, add to the definition: worksWithout: [${targets.join(', ')}]`,
   ].join('\n');
 }
 
@@ -89,7 +90,7 @@ export function requireUnaffected({ events, test }: Recording, { exitCode, headl
   const isCut = test.plan.cutAt !== undefined || ofKind(observations, 'interruption').length > 0;
   if (attempts.length === 0 || (exitCode === 2 && isCut)) return;
   throw new BlockedError(
-    `${describeBlocked(attempts)}\nThe run did not pass, and that may be the cause, so it has no verdict. Otherwise it would be: ${headline}\n${advise(attempts)}`,
+    `${describeBlocked(attempts)}\nThe run did not pass, possibly because of this, so it has no verdict. The unconfirmed result was: ${headline}\n${advise(attempts)}`,
   );
 }
 

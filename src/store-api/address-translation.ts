@@ -30,7 +30,12 @@ const formatTarget = (target: Target): string =>
 
 /** Returns the canonical form of `host:port` or of a socket's path, so that addresses can be compared. */
 export const normalizeAddress = (address: string): string =>
-  address.includes('/') ? resolve(address) : address.toLowerCase().replace(/^localhost:/, '127.0.0.1:');
+  address.includes('/')
+    ? resolve(address)
+    : address
+        .toLowerCase()
+        .replaceAll(/[[\]]/g, '')
+        .replace(/^localhost:/, '127.0.0.1:');
 
 const createScope =
   (translator: Translator): ConnectionScope =>

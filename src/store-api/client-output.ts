@@ -4,6 +4,7 @@
  * up to a million characters.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { maskValues } from '../core/published-secrets.ts';
 import { redact } from '../core/secrets.ts';
 import { isIsolated } from './isolation.ts';
 
@@ -29,7 +30,7 @@ export class ClientOutput {
         if (log === undefined) return write(chunk, ...rest);
         const text = Buffer.from(chunk).toString();
         log(text);
-        const lines = text.split(/(?<=\n)/);
+        const lines = maskValues(redact(text)).split(/(?<=\n)/);
         const shown = lines.slice(0, this.#linesLeft);
         this.#linesLeft -= shown.length;
         // Write even an empty text, so that the caller's callback runs.

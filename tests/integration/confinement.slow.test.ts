@@ -24,7 +24,7 @@ describe('a run of races', needs(whyNoServers), () => {
     using project = defineReaching(outside, 'node', 'fs.unlinkSync(file)');
     expect(await testRaces(project, 'test --env sim')).toMatchObject({
       code: 254,
-      err: expect.stringContaining(`blocked a change of ${outside.file} by n1`),
+      err: expect.stringContaining(`blocked a write to ${outside.file} by n1`),
     });
     expect(outside.state()).toEqual(untouched);
   });

@@ -54,7 +54,7 @@ export function accountForFile(
       ? `${fileLine} (${kindOfCommand(syntax, commandOf(first))}): ${shortenError(result.rejected)}`
       : [];
   });
-  const share = `${formatCount(rejections.length)} of the ${pluralize(summary.commands, 'command')} in the file`;
+  const share = `${formatCount(rejections.length)} of the ${pluralize(summary.commands - (summary.resets?.length ?? 0), 'command')} in the file`;
   const unlisted = rejections.length - maxListed;
   const resets = describeResets(summary, answered);
   const lines = [

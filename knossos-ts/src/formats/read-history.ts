@@ -15,6 +15,7 @@ import { type EventReader, type FormatName, type FormatOptions, maxEventLength, 
 import { Interpretations, type OnInterpretation } from './interpretations.ts';
 import type { LineOrder } from './line-order.ts';
 import { decodePiece, type Piece } from './piece.ts';
+import { tooLong } from './text/text-lines.ts';
 import { BrokenRule, WellFormed } from './events/well-formed.ts';
 
 export interface ReadOptions extends FormatOptions {
@@ -157,7 +158,8 @@ export class HistoryReading implements Iterable<HistoryEvent> {
       text += added;
       if (text.length < enoughToDetect) continue;
       needsLine ??= endsInFirstEvent(text);
-      if (!needsLine || added.includes('\n') || text.length > maxEventLength) break;
+      if (!needsLine || added.includes('\n')) break;
+      if (text.length > maxEventLength) throw tooLong(1);
     }
     return { text, piece: first ?? text };
   }

@@ -9,9 +9,9 @@ export interface BlockedAttempt {
   readonly by?: string | undefined;
 }
 
-const maxNamed = 5;
+export const maxNamed = 5;
 
-const actions = { connection: 'a connection to', lookup: 'a lookup of the host', write: 'a change of' } as const;
+const actions = { connection: 'a connection to', lookup: 'a lookup of the host', write: 'a write to' } as const;
 
 export function describeBlocked(attempts: readonly BlockedAttempt[]): string {
   const named = attempts

@@ -76,11 +76,18 @@ export class ContainerConfinement {
 export function requireNoSockets({ service, mounts }: ComposeService): void {
   for (const mount of mounts) {
     if (mount.kind !== 'bind' || !mount.isReadOnly) continue;
-    const entries = ignoreErrors(() => readdirSync(mount.source, { withFileTypes: true, recursive: true }));
-    const socket = entries?.find((entry) => entry.isSocket());
+    const [socket] = findSockets(mount.source);
     if (socket !== undefined)
       throw new UsageError(
-        `No command was sent. The workload deletes data, and ${service} could reach a server outside the run through the socket ${join(socket.parentPath, socket.name)}. Remove the mount of ${mount.source} in a second file (--compose compose.yaml,test.yaml).`,
+        `No command was sent. The workload deletes data, and ${service} could reach a server outside the run through the socket ${socket}. Remove the mount of ${mount.source} in a second file (--compose compose.yaml,test.yaml).`,
       );
+  }
+}
+
+/** A folder that cannot be read is skipped. */
+function* findSockets(folder: string): Generator<string> {
+  for (const entry of ignoreErrors(() => readdirSync(folder, { withFileTypes: true })) ?? []) {
+    if (entry.isSocket()) yield join(folder, entry.name);
+    else if (entry.isDirectory()) yield* findSockets(join(folder, entry.name));
   }
 }

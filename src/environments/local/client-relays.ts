@@ -15,7 +15,7 @@ const relayPath = (folder: string, index: number): string => join(folder, `relay
 export async function openRelays(addresses: readonly string[], folder: string): Promise<Disposable> {
   using relays = new DisposableStack();
   for (const [index, address] of addresses.entries()) {
-    const [, host = '', port] = /^(.*):(\d+)$/.exec(address) ?? [];
+    const [, host = '', port] = /^\[?(.*?)\]?:(\d+)$/.exec(address) ?? [];
     const target = port === undefined ? { path: address } : { host, port: Number(port) };
     const server = createServer({ allowHalfOpen: true }, (near) =>
       pipeline(near, connect({ ...target, allowHalfOpen: true }), near, () => {}),

@@ -40,6 +40,7 @@ export abstract class LocalPlatform implements NodePlatform {
     requireOpenFiles(openFiles);
     this.deployment = deployment;
     const readMonitor = deployment.blocked && followMonitor(deployment.blocked);
+    if (deployment.blocked !== undefined) deployment.blocked.collect = readMonitor;
     this.folder = socketFolder(deployment.nodes);
     this.#owner = createOwnerFile(this.folder);
     this.janitor = janitor();

@@ -84,3 +84,10 @@ test('a Compose project is described by its files, services and images', () => {
     starts: [{ node: 'n1', service: 'db', image: 'db:1' }],
   });
 });
+
+test("a short value of harness's environment is masked if its name is that of a secret", () => {
+  vi.stubEnv('DB_PASSWORD', 'tiger7');
+  vi.stubEnv('USE_TOKEN', 'true');
+  describe(launched(() => ({ command: ['db'] })));
+  expect(maskValues('login tiger7: true')).toBe('login [redacted]: true');
+});

@@ -24,7 +24,9 @@ export function learnSecrets({ system, plan }: Test): void {
     .map(([name, value = '']) => [name, value] as const)
     .filter(([, value]) => !(isAbsolute(value) && existsSync(value)));
   addMaskedValues(maskVariables(variables));
-  addMaskedValues(maskSettings(listSettings(membersOf(system))));
+  addMaskedValues(
+    maskSettings(listSettings([...membersOf(system), { environment: Object.fromEntries(variables), command: null }])),
+  );
   // Building a node's command registers its secrets.
   if (system.kind === 'store' && system.origin.kind === 'launched') listLaunches(system, plan);
 }

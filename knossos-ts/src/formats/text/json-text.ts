@@ -197,7 +197,7 @@ function exact(token: string): number | bigint {
   return /^-?\d+$/.test(token) && !Number.isSafeInteger(value) ? BigInt(token) : value;
 }
 
-const jsonToken = /\s*(?:"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null|[[\]{},:])/y;
+const jsonToken = /\s*(?:"[^"\\]*(?:\\.[^"\\]*)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null|[[\]{},:])/y;
 
 const foreignTokens: readonly (readonly [RegExp, string])[] = [
   [/^(?:None|True|False)\b|^'/, 'is Python syntax; write JSON with json.dumps'],

@@ -6,6 +6,7 @@
  * download packages while it starts. With older engines, such a network also still reaches this machine.
  */
 import { readFileSync } from 'node:fs';
+import { listMachinePorts } from '../../blocked-attempts.ts';
 import { runTool } from '../../real/run-tool.ts';
 
 export interface OwnNetwork {
@@ -21,12 +22,14 @@ const table = 'harness';
 const remember = `-m hashlimit --hashlimit-name ${table} --hashlimit-mode dstip,dstport --hashlimit-upto 1/second --hashlimit-htable-expire 2000000000`;
 
 export async function cutOff(flavour: string, { subnet, gateway, clientPorts }: OwnNetwork): Promise<void> {
+  const outgoingPorts = readFileSync('/proc/sys/net/ipv4/ip_local_port_range', 'utf8').trim().replace(/\s+/, ':');
   const rules = [
     '-o lo -j RETURN',
-    // Allow replies to the client, which connects through a published port or from the gateway. A source port outside
-    // Linux's default ephemeral range marks a packet as a reply.
+    // Allow replies to the client, which connects through a published port or from the gateway. A packet is a reply
+    // if its source port is listening, or is outside the range for outgoing connections.
     ...clientPorts.map((port) => `-p tcp --sport ${port} -j RETURN`),
-    `-d ${gateway} -p tcp ! --sport 32768:60999 -j RETURN`,
+    ...listMachinePorts().map((port) => `-d ${gateway} -p tcp --sport ${port} -j RETURN`),
+    `-d ${gateway} -p tcp ! --sport ${outgoingPorts} -j RETURN`,
     // Allow DNS queries, so that a connection to a host name is attempted, and its address is recorded.
     '-p udp --dport 53 -j RETURN',
     `-d ${gateway} -j BLOCKED`,
