@@ -1,7 +1,7 @@
 /**
  * Masks the values that may be secrets in the files that people publish: logs and bug reports. These values are
  * selected by their source, such as harness's environment, so many of them are harmless. Unlike the declared secrets of
- * `secrets.ts`, they are therefore not masked in histories, plans or data folders.
+ * `secrets.ts`, they are therefore not masked in histories, plans or data folders. `maskCredentials` is the exception.
  */
 import { ignoreErrors } from './errors.ts';
 import { isCredentialName } from './hide-credentials.ts';
@@ -13,12 +13,22 @@ const masks = new Map<string, string>();
 /** Built on first use after a change. Each group of the pattern belongs to the value with the same index. */
 let compiled: { readonly pattern: RegExp; readonly values: readonly string[] } | undefined;
 
+/** The long values that are certainly secrets, because of their name or their place in a URL. */
+const credentials = new Set<string>();
+let credentialPattern: RegExp | undefined;
+
+const redacted = '[redacted]';
+
 /** A longer value is matched in parts, because a very long pattern would not compile. */
 const maxPartLength = 1000;
 
 /** Registers values to mask. A value that is already registered keeps its mask. */
 export function addMaskedValues(values: readonly MaskedValue[]): void {
   for (const [value, mask] of values) {
+    if (mask === redacted && value.length >= minDistinctLength && !credentials.has(value)) {
+      credentials.add(value);
+      credentialPattern = undefined;
+    }
     if (masks.has(value)) continue;
     masks.set(value, mask);
     compiled = undefined;
@@ -28,7 +38,7 @@ export function addMaskedValues(values: readonly MaskedValue[]): void {
 export const listMaskedValues = (): readonly MaskedValue[] => [...masks];
 
 /** Returns the passwords in the URLs of a text, as they are written there and decoded. */
-function listUrlPasswords(text: string): readonly string[] {
+export function listUrlPasswords(text: string): readonly string[] {
   const coded = text.match(/(?<=:\/\/[^\s:/@]*:)[^\s/]+(?=@)/g) ?? [];
   return coded.flatMap((one) => [one, ignoreErrors(() => decodeURIComponent(one)) ?? one]);
 }
@@ -55,7 +65,7 @@ export function maskSettings(settings: readonly (readonly [name: string, value: 
   return settings
     .flatMap(([name, value]) => [...(isSecret(name, value) ? [value] : []), ...listUrlPasswords(value)])
     .filter((value) => value.length >= minLength && !/^\$[{(A-Z_]/.test(value))
-    .map((value) => [value, '[redacted]']);
+    .map((value) => [value, redacted]);
 }
 
 /** A shorter value, such as `1` or `yes`, occurs everywhere. */
@@ -64,7 +74,7 @@ const minLength = 4;
 /** Replaces the registered values in `text` with their masks. `applies` selects the values; the default is all. */
 export function maskValues(text: string, applies: (value: string) => boolean = () => true): string {
   if (masks.size === 0) return text;
-  const { pattern, values } = (compiled ??= compile());
+  const { pattern, values } = (compiled ??= compile(masks.keys()));
   return text.replaceAll(pattern, (found, ...groups: unknown[]) => {
     const value = values[groups.findIndex((group) => group !== undefined)] as string;
     return applies(value) ? (masks.get(value) as string) : found;
@@ -78,8 +88,15 @@ const toPattern = (value: string): string => {
   return `(${[...new Set([...parts, ...quoted])].map(matchSecret).join('|')})`;
 };
 
-function compile(): NonNullable<typeof compiled> {
+function compile(unsorted: Iterable<string>): NonNullable<typeof compiled> {
   // The longest value comes first, because a URL contains its password.
-  const values = [...masks.keys()].toSorted((one, other) => other.length - one.length);
+  const values = [...unsorted].toSorted((one, other) => other.length - one.length);
   return { pattern: new RegExp(values.map(toPattern).join('|'), 'g'), values };
 }
+
+/**
+ * Masks only the values that are certainly secrets. Use it for a log line that a verdict quotes, because that line
+ * reaches the history, every report and the summary of a CI job. A harmless value stays, so that it changes no symptom.
+ */
+export const maskCredentials = (text: string): string =>
+  credentials.size === 0 ? text : text.replaceAll((credentialPattern ??= compile(credentials).pattern), redacted);

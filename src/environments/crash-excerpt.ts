@@ -2,6 +2,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { isRestartLine } from '../core/logs/log-lines.ts';
 import { isErrorLine } from '../core/logs/log-message.ts';
+import { maskCredentials } from '../core/published-secrets.ts';
 import { redact } from '../core/secrets.ts';
 import { findUserFrame, startsTraceback, takeFirstTrace } from '../core/observed/stack-trace.ts';
 import { type CrashFormat, crashFormats } from './crash-formats.ts';
@@ -14,7 +15,7 @@ const maxQuoteLength = 300;
 
 /** Shortens a line of a program's output, and removes secrets and control characters. */
 export function quoteLine(line: string): string {
-  const text = redact(line)
+  const text = maskCredentials(redact(line))
     .slice(0, maxQuoteLength)
     .replace(/\p{Cc}/gu, ' ')
     .trimEnd();

@@ -2,6 +2,7 @@
 import { withoutProgramExit } from '../core/logs/log-lines.ts';
 import { type ExitKind, type NodeExit, isMemorySignal, withCircumstances } from '../core/observed/exits.ts';
 import { isErrorLine, logMessage } from '../core/logs/log-message.ts';
+import { maskCredentials } from '../core/published-secrets.ts';
 import { redact } from '../core/secrets.ts';
 import { storedHooks } from '../core/stored-hooks.ts';
 import { type CrashExcerpt, findCrash, quoteLine, quotedLogLines, timeOfDay } from './crash-excerpt.ts';
@@ -54,7 +55,7 @@ export function readShutdownCrash(ending: NodeExit['status'], output: string): N
 const maxMessageLength = 2000;
 
 const toMessage = (line: string): string =>
-  logMessage(redact(line))
+  logMessage(maskCredentials(redact(line)))
     .slice(0, maxMessageLength)
     .replace(/\p{Cc}/gu, ' ');
 

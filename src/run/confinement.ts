@@ -67,16 +67,18 @@ export function listRelevant(attempts: readonly BlockedAttempt[], system: System
 
 function advise(attempts: readonly BlockedAttempt[]): string {
   const targets = attempts.slice(0, maxNamed).map(({ target }) => JSON.stringify(target));
-  const writes = attempts.filter(({ kind }) => kind === 'write');
+  const connections = attempts.filter(({ kind }) => kind !== 'write');
   return [
-    ...(writes.length < attempts.length
-      ? [
-          "Start each server that the store needs as a part of the run: as a role, or as a service of a Compose project. If only your client needs the address, add it to the definition's clientMayReach, which applies to test on real nodes.",
-        ]
-      : []),
-    ...(writes.length > 0 ? ["Keep the store's files in the node's folder."] : []),
-    `If the store works without it, as with telemetry or a cache, add to the definition: worksWithout: [${targets.join(', ')}]`,
-  ].join('\n');
+    connections.length > 0 &&
+      'Start each server that the store needs as a part of the run: as a role, or as a service of a Compose project. Let reset and dump use those servers too.',
+    connections.length > 0 &&
+      "With test on real nodes, the definition's clientMayReach lets the client's JavaScript through to a server such as a login service. Never list a database there, because reset would delete its data.",
+    connections.length < attempts.length &&
+      "Keep the store's files in the node's folder. All other folders, including the working folder, are read-only, except for a private /tmp.",
+    `If the store works although this is blocked, as with telemetry or a cache, add to the definition: worksWithout: [${targets.join(', ')}]`,
+  ]
+    .filter((line) => line !== false)
+    .join('\n');
 }
 
 /**

@@ -34,6 +34,7 @@ import type { RunFiles } from './run-files.ts';
 import { stallsThreads } from './schedule/selection.ts';
 import { ScriptedChoices } from './script/scripted-choices.ts';
 import type { RunSettings } from './settings.ts';
+import { learnSecrets } from './setup/learn-secrets.ts';
 
 function toDeployment(planned: Test, directory: string | null, choices: Choices | undefined): Deployment {
   const { plan, system, bug } = planned;
@@ -112,6 +113,7 @@ export async function recordHere(
   isConfined: boolean,
   files?: RecordFiles,
 ): Promise<Recorded> {
+  learnSecrets(settings.test);
   const attempts = isConfined ? new BlockedAttempts() : undefined;
   const { system } = settings.test;
   const listBlocked = () => listRelevant(attempts?.list() ?? [], system);

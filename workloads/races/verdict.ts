@@ -160,7 +160,7 @@ function findUnfinished(last: Operation | undefined): string | undefined {
   if (last.type === 'fail') return 'no node accepted the reset';
   return last.completedAt === Infinity
     ? 'the run ended during a race'
-    : 'a hook failed or got no reply during a race, which ends the run. harness test prints the error. If it is a rejection by the store, throw Refused from the hook';
+    : `reset, dump or a command failed or got no reply during a race, which ends the run. The run's errors have the cause. If it is a rejection by the store, throw Refused from the hook`;
 }
 
 const findUnusedFaults = ({ faults }: RaceCounts, calls: readonly Operation[]): string | undefined =>
@@ -194,13 +194,11 @@ function findShortage(
   { overlapped, compared, orderMattered }: RaceCounts,
   late: readonly string[],
 ): string | undefined {
-  const lateAdvice = late
-    .map((one) => `. ${one} Raise --set settle, and --time-limit if that has ended the run`)
-    .join('');
+  const moreAdvice = `${late.map((one) => `. ${one} Raise --set settle`).join('')}, and --time-limit if that has ended the run`;
   if (overlapped < minRaces.overlapped)
-    return `the commands overlapped in only ${pluralize(overlapped, 'race')}, and ${minRaces.overlapped} are needed. Raise --set races${lateAdvice}`;
+    return `the commands overlapped in only ${pluralize(overlapped, 'race')}, and ${minRaces.overlapped} are needed. Raise --set races${moreAdvice}`;
   return compared > 0 && orderMattered < minRaces.orderMattered
-    ? `the order mattered in only ${pluralize(orderMattered, 'race')}, and ${minRaces.orderMattered} are needed. Let the commands use fewer keys, or raise --set races${lateAdvice}`
+    ? `the order mattered in only ${pluralize(orderMattered, 'race')}, and ${minRaces.orderMattered} are needed. Let the commands use fewer keys, or raise --set races${moreAdvice}`
     : undefined;
 }
 

@@ -1,5 +1,6 @@
 /** Reads the secret options of a system from their environment variables, and masks their values. */
 import { UsageError } from '../../core/errors.ts';
+import { listUrlPasswords } from '../../core/published-secrets.ts';
 import { addSecrets, secretReference, secretVariable } from '../../core/secrets.ts';
 import { separateSettings } from '../../core/options/settings.ts';
 import type { OptionValues } from '../../generators/workload.ts';
@@ -25,7 +26,7 @@ export function readSecrets(system: System, given: OptionValues): Pick<RunPlan, 
     const reference = secretReference(name);
     const stated = given[name] === defaultMask ? fallback : (given[name] ?? variable ?? fallback);
     const value = stated === reference ? (variable ?? reference) : String(stated);
-    if (value !== reference) addSecrets([value]);
+    if (value !== reference) addSecrets([value, ...listUrlPasswords(value)]);
     systemOptions[name] = value;
     masks[name] = value === fallback ? defaultMask : reference;
   }

@@ -9,6 +9,7 @@ import type { Test } from '../plan/plan.ts';
 vi.resetModules();
 const { describeSetup, hideInScript } = await import('./describe-setup.ts');
 const { maskValues } = await import('../../core/published-secrets.ts');
+const { quoteLine } = await import('../../environments/crash-excerpt.ts');
 const { addSecrets } = await import('../../core/secrets.ts');
 afterAll(() => void vi.resetModules());
 
@@ -90,4 +91,14 @@ test("a short value of harness's environment is masked if its name is that of a 
   vi.stubEnv('USE_TOKEN', 'true');
   describe(launched(() => ({ command: ['db'] })));
   expect(maskValues('login tiger7: true')).toBe('login [redacted]: true');
+});
+
+test('a quoted log line loses its credentials, but keeps the other values of the environment', () => {
+  vi.stubEnv('SMTP_URL', 'smtp://bob:Plum%40Tree-5566@mail/x');
+  vi.stubEnv('API_TOKEN', 'Zebra-91827364');
+  vi.stubEnv('CI_JOB', 'nightly-search-17');
+  describe(launched(() => ({ command: ['db'] })));
+  expect(quoteLine('nightly-search-17: smtp://bob:Plum%40Tree-5566@mail/x Plum@Tree-5566 Zebra-91827364')).toBe(
+    'nightly-search-17: smtp://bob:[redacted]@mail/x [redacted] [redacted]',
+  );
 });
