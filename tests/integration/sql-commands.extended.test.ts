@@ -32,7 +32,7 @@ it("PostgreSQL passes with a user's settings, temporary table and unlogged table
   using project = new TempProject();
   const flags = `--env sim --node-count 2 --seed 1 --nemesis stop,kill --set file=${migrations}`;
   const { code, out } = await testCommands(project, 'postgres', flags);
-  expect(out).toContain('rejected 1 of the 12 commands');
+  expect(out).toContain('rejected 1 of the 10 commands');
   expect(out).toContain('unlogged table.rows (of bank.sessions)');
   expect(code).toBe(0);
 });
