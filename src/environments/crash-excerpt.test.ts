@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { findCrash } from './crash-excerpt.ts';
+import { addMaskedValues, maskSettings } from '../core/published-secrets.ts';
+import { findCrash, quoteLine } from './crash-excerpt.ts';
 
 const lastError = (log: string): string | null => findCrash(log, 15).cause;
 
@@ -75,4 +76,9 @@ it.each([
     lines: ['bye'],
     isEnd: true,
   });
+});
+
+it('a quoted line has no credentials', () => {
+  addMaskedValues(maskSettings([['API_TOKEN', 'Okapi-5647382910']]));
+  expect(quoteLine('Error: Okapi-5647382910 has expired')).toBe('Error: [redacted] has expired');
 });

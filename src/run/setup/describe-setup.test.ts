@@ -8,8 +8,7 @@ import type { Test } from '../plan/plan.ts';
 // The secrets are global, so this file has its own copy of the modules.
 vi.resetModules();
 const { describeSetup, hideInScript } = await import('./describe-setup.ts');
-const { maskValues } = await import('../../core/published-secrets.ts');
-const { quoteLine } = await import('../../environments/crash-excerpt.ts');
+const { maskCredentials, maskValues } = await import('../../core/published-secrets.ts');
 const { addSecrets } = await import('../../core/secrets.ts');
 afterAll(() => void vi.resetModules());
 
@@ -98,7 +97,7 @@ test('a quoted log line loses its credentials, but keeps the other values of the
   vi.stubEnv('API_TOKEN', 'Zebra-91827364');
   vi.stubEnv('CI_JOB', 'nightly-search-17');
   describe(launched(() => ({ command: ['db'] })));
-  expect(quoteLine('nightly-search-17: smtp://bob:Plum%40Tree-5566@mail/x Plum@Tree-5566 Zebra-91827364')).toBe(
+  expect(maskCredentials('nightly-search-17: smtp://bob:Plum%40Tree-5566@mail/x Plum@Tree-5566 Zebra-91827364')).toBe(
     'nightly-search-17: smtp://bob:[redacted]@mail/x [redacted] [redacted]',
   );
 });
