@@ -1,7 +1,7 @@
 /**
  * Masks the values that may be secrets in the files that people publish: logs and bug reports. These values are
  * selected by their source, such as harness's environment, so many of them are harmless. Unlike the declared secrets of
- * `secrets.ts`, they are therefore not masked in histories, plans or data folders. `maskCredentials` is the exception.
+ * `secrets.ts`, they are therefore not masked in histories, plans or data folders. For verdicts, see `maskCredentials`.
  */
 import { ignoreErrors } from './errors.ts';
 import { isCredentialName } from './hide-credentials.ts';
@@ -13,7 +13,7 @@ const masks = new Map<string, string>();
 /** Built on first use after a change. Each group of the pattern belongs to the value with the same index. */
 let compiled: { readonly pattern: RegExp; readonly values: readonly string[] } | undefined;
 
-/** The long values that are certainly secrets, because of their name or their place in a URL. */
+/** The long values that are probably secrets, because of their name or their place in a URL. */
 const credentials = new Set<string>();
 let credentialPattern: RegExp | undefined;
 
@@ -95,8 +95,8 @@ function compile(unsorted: Iterable<string>): NonNullable<typeof compiled> {
 }
 
 /**
- * Masks only the values that are certainly secrets. Use it for a log line that a verdict quotes, because that line
- * reaches the history, every report and the summary of a CI job. A harmless value stays, so that it changes no symptom.
+ * Masks only the values that are probably secrets. Use it for a log line that a verdict quotes, because that line
+ * reaches the history, every report and the summary of a CI job. Other values stay, so that they change no symptom.
  */
 export const maskCredentials = (text: string): string =>
   credentials.size === 0 ? text : text.replaceAll((credentialPattern ??= compile(credentials).pattern), redacted);

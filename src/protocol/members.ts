@@ -96,7 +96,7 @@ export const isJob = ({ name, exits }: Member, all: readonly Member[]): boolean 
     dependencies.some(({ service, condition }) => service === name && condition === 'service_completed_successfully'),
   );
 
-/** Matches a flag with one or two dashes, and looks ahead to its value, in a command or in a variable such as REDIS_ARGS. */
+/** Matches --name or -name, but not -n, and looks ahead to its value, in a command or in a variable such as REDIS_ARGS. */
 const flagPattern = /(?<!\S)(-[\w-]{2,})(?=[= ]+(?!--)(?:"([^"]*)"|'([^']*)'|([^\s;]+)))/g;
 
 type Started = Pick<Member, 'environment' | 'command'> & Partial<Pick<Member, 'entrypoint'>>;

@@ -72,7 +72,7 @@ function advise(attempts: readonly BlockedAttempt[]): string {
     connections.length > 0 &&
       'Start each server that the store needs as a part of the run: as a role, or as a service of a Compose project. Let reset and dump use those servers too.',
     connections.length > 0 &&
-      "With test on real nodes, the definition's clientMayReach lets the client's JavaScript through to a server such as a login service. Never list a database there, because reset would delete its data.",
+      "In harness test on real nodes, the client's JavaScript may reach the servers in the definition's clientMayReach, such as a login service. Never list a database there, because reset would delete its data.",
     connections.length < attempts.length &&
       "Keep the store's files in the node's folder. All other folders, including the working folder, are read-only, except for a private /tmp.",
     `If the store works although this is blocked, as with telemetry or a cache, add to the definition: worksWithout: [${targets.join(', ')}]`,

@@ -160,7 +160,7 @@ function findUnfinished(last: Operation | undefined): string | undefined {
   if (last.type === 'fail') return 'no node accepted the reset';
   return last.completedAt === Infinity
     ? 'the run ended during a race'
-    : `reset, dump or a command failed or got no reply during a race, which ends the run. The run's errors have the cause. If it is a rejection by the store, throw Refused from the hook`;
+    : `reset, dump or a command failed or got no reply during a race, which ends the run. The run's errors have the cause. If the store rejected the call, throw Refused from that call`;
 }
 
 const findUnusedFaults = ({ faults }: RaceCounts, calls: readonly Operation[]): string | undefined =>
@@ -194,7 +194,7 @@ function findShortage(
   { overlapped, compared, orderMattered }: RaceCounts,
   late: readonly string[],
 ): string | undefined {
-  const moreAdvice = `${late.map((one) => `. ${one} Raise --set settle`).join('')}, and --time-limit if that has ended the run`;
+  const moreAdvice = `${late.map((one) => `. ${one} Raise --set settle`).join('')}, and --time-limit if the run ran out of time`;
   if (overlapped < minRaces.overlapped)
     return `the commands overlapped in only ${pluralize(overlapped, 'race')}, and ${minRaces.overlapped} are needed. Raise --set races${moreAdvice}`;
   return compared > 0 && orderMattered < minRaces.orderMattered
