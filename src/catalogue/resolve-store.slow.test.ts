@@ -7,7 +7,6 @@ import { messageOf } from '../core/errors.ts';
 import { nodeNames } from '../core/ids.ts';
 import type { ComposeOrigin } from '../protocol/origin.ts';
 import { defineClientStore } from './client-store.ts';
-import { installHooks } from '../stored/install.ts';
 import { describeMembers, readComposeOrigin } from './resolve-store.ts';
 
 /** Returns the line that names the nodes, or the error. */
@@ -16,7 +15,6 @@ async function describe(text: string, fields: object = {}, selection: readonly s
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'compose.yaml');
   writeFileSync(file, text);
-  if (selection === null) installHooks(['nodes']);
   try {
     const store = { claim: 'linearizable', client: () => ({}), ...fields };
     const defined = defineClientStore({ files: [file], client: 'client.mjs', name: 'kv' }, store);

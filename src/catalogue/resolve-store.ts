@@ -4,7 +4,6 @@
  * discovery to complete them.
  */
 import { ignoreErrors, isUsageError } from '../core/errors.ts';
-import { storedHooks } from '../core/stored-hooks.ts';
 import { serviceLabel } from '../core/ids.ts';
 import { parseEntry } from '../protocol/member-entries.ts';
 import { type Member, type OpenQuestions, namedMember } from '../protocol/members.ts';
@@ -14,6 +13,7 @@ import type { StoreSystem, System } from '../protocol/system.ts';
 import { assignNodes } from '../store-api/assign-nodes.ts';
 import { createStore } from '../store-api/create-store.ts';
 import type { DefinedStore } from '../store-api/defined-store.ts';
+import { nodeGuesses } from '../stored/compose-nodes.ts';
 import { loadProject } from './project-source.ts';
 
 /** The result of applying some entries of `--services` to the members of an origin. */
@@ -39,7 +39,7 @@ export async function readComposeOrigin(
   const { definition } = defined;
   const whole = await loadProject(origin.files);
   return (entries) => {
-    const chosen = entries === null ? { entries: [], guesses: storedHooks.nodes } : { entries };
+    const chosen = entries === null ? { entries: [], guesses: nodeGuesses } : { entries };
     const { members, skipped, nodes, open } = assignNodes({ ...definition, ...origin, ...chosen }, whole.services);
     const project = { ...whole, services: members, skipped };
     requireIsolation(project);

@@ -2,6 +2,7 @@
  * The interface that every environment implements. An environment runs a cluster: in the simulation, as local processes
  * or in containers. It can also attach to a cluster that is already running.
  */
+import type { SiteAliases } from '../core/observed/site-aliases.ts';
 import type { Choices } from '../core/choices.ts';
 import type { ObservedCall } from '../core/observed/disk-calls.ts';
 import type { EnvironmentName } from '../core/environment-traits.ts';
@@ -208,6 +209,8 @@ export interface Deployment {
    * connection from the moment it opens.
    */
   readonly hasMessageFaults?: boolean | undefined;
+  /** Set if the run's faults name messages or disk calls by the ids of an earlier release. Simulation only. */
+  readonly siteAliases?: SiteAliases | undefined;
   /** Whether single threads may stall. If so, the supervisor must watch the servers' output from their start. */
   readonly hasThreadStalls?: boolean | undefined;
   /** The faults that take effect during the first start, before the schedule injects them. Simulation only. */

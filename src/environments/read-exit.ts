@@ -4,9 +4,8 @@ import { type ExitKind, type NodeExit, isMemorySignal, withCircumstances } from 
 import { isErrorLine, logMessage } from '../core/logs/log-message.ts';
 import { maskCredentials } from '../core/published-secrets.ts';
 import { redact } from '../core/secrets.ts';
-import { storedHooks } from '../core/stored-hooks.ts';
 import { type CrashExcerpt, findCrash, quoteLine, quotedLogLines, timeOfDay } from './crash-excerpt.ts';
-import { assertionError, crashHandler, memoryError } from './crash-formats.ts';
+import { type CrashFormat, assertionError, crashHandler, memoryError } from './crash-formats.ts';
 
 /** The exit codes with which shells and container engines report that a program has crashed. */
 const signalsByCode: { readonly [code: string]: string } = {
@@ -27,15 +26,16 @@ export function readExit(ending: NodeExit['status'], output: string, maxLines: n
   const message = line && toMessage(line);
   const position = crash.frame && quoteLine(crash.frame);
   const lastLine = kind === 'error' && !message && crash.own.at(-1);
-  const exit: NodeExit = {
+  const former = readFormer(output, maxLines);
+  return {
     kind,
     status,
     ...(message && { message }),
     ...(lastLine && { lastLine: toMessage(lastLine) }),
     ...(position && { position }),
+    ...(former && (former.message !== (message || undefined) || former.position !== position) && { former }),
     circumstances: [],
   };
-  return storedHooks.symptoms?.extendExit(exit, output, maxLines) ?? exit;
 }
 
 /** The endings of a program that has no handler for the stop signal, and of a shell or a JVM that has received it. */
@@ -83,10 +83,10 @@ function classify(status: NodeExit['status'], crash: CrashExcerpt): readonly [Ex
 /** In an ordinary log, only an error at the very end can explain the exit. */
 const maxLastEntries = 3;
 
-export const listLastEntries = (lines: readonly string[]): readonly string[] =>
+const listLastEntries = (lines: readonly string[]): readonly string[] =>
   lines.filter((line) => /^\S/.test(line)).slice(-maxLastEntries);
 
-export const isErrorAmong = (cause: string | null, lines: readonly string[]): boolean =>
+const isErrorAmong = (cause: string | null, lines: readonly string[]): boolean =>
   cause !== null &&
   (isErrorLine(cause) || /assert|is not true|guru meditation/i.test(cause)) &&
   lines.some((line) => cause.startsWith(line.trim()));
@@ -104,3 +104,34 @@ function findLoggedMemoryError(lines: readonly string[]): string | undefined {
 
 /** Returns the time of day in a log line, or NaN. */
 const readTimeMs = (line: string): number => Date.parse(`1970-01-01T${timeOfDay.exec(line)?.[0]}Z`);
+
+/** The formats of crash output that version 1.0 recognized. Never change them. The field `kind` is unused here. */
+const formerFormats: readonly CrashFormat[] = [
+  {
+    start:
+      /^(?:panic|fatal error|SIG[A-Z]+|Fatal Python error|FATAL ERROR): |Assertion .*failed|ERROR: \w+Sanitizer|^(?:terminate called|Segmentation fault|\*\*\* .* \*\*\*: terminated|# A fatal error has been detected|Error occurred during initialization of|Kernel pid terminated|init terminating in do_boot|Runtime terminating during boot)| # (?:==> \S+:\d+ '.*' is not true|Guru Meditation: |\w+ \S+ crashed by signal: )/,
+    kind: 'error',
+  },
+  {
+    start: /^Exception in thread "|^thread '.*panicked at|^[\w.]*Error(?: \[\w+\])?: /,
+    kind: 'error',
+    isSurvivable: true,
+  },
+];
+
+/**
+ * Extracts the crash message as version 1.0 did: it cut an excerpt from the output, and then searched only that excerpt.
+ */
+function readFormer(output: string, maxLines: number): NodeExit['former'] {
+  const excerpt = findCrash(output, maxLines, formerFormats);
+  const quoted = excerpt.lines.map(quoteLine);
+  const indent = Math.min(...quoted.map((line) => Math.max(0, line.search(/\S/))));
+  const lines = quoted.map((line) => line.slice(indent));
+  const { cause, frame } = findCrash(lines.join('\n'), lines.length, formerFormats);
+  if (
+    cause === null ||
+    (frame === undefined && !isErrorAmong(cause, [...lines.slice(0, 1), ...listLastEntries(lines)]))
+  )
+    return undefined;
+  return { message: logMessage(cause), ...(excerpt.frame !== undefined && { position: quoteLine(excerpt.frame) }) };
+}

@@ -148,3 +148,15 @@ export function memberAddresses<M extends Member>(
   }
   return addresses;
 }
+
+/**
+ * Guesses from service names which Compose services are nodes, as earlier releases did. Their plans do not list the
+ * nodes.
+ */
+export interface NodeGuesses {
+  isJob(service: Member): boolean;
+  /** Returns the services that are nodes. `services` must not contain one-off jobs, such as a migration. */
+  chooseNodes<M extends Member>(services: readonly M[]): readonly M[];
+  /** Returns the ports on which one of the `nodes` is assumed to listen. */
+  portsOf(node: Member, nodes: readonly Member[]): readonly number[];
+}

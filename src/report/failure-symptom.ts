@@ -5,7 +5,7 @@
 import { modelNoun } from './labels.ts';
 
 export type FailureSymptom = Symptom & {
-  /** Another symptom under which an entry may have recorded the same failure. Only `storedHooks` supplies it. */
+  /** The symptom under which version 1.0 recorded the same failure, if it differs. */
   readonly alias?: Symptom;
 };
 
@@ -56,10 +56,18 @@ export const distinctSymptoms = (symptoms: readonly FailureSymptom[]): readonly 
   ...new Map(symptoms.map((one) => [symptomKey(one), one])).values(),
 ];
 
-/** Whether `known` contains every one of `symptoms`. False if there are none. */
-export function areAllAmong(symptoms: readonly FailureSymptom[], known: readonly FailureSymptom[]): boolean {
+/**
+ * Whether `known` contains every one of `symptoms`. False if there are none. Pass `matchesAliases` if version 1.0 may
+ * have recorded `known`.
+ */
+export function areAllAmong(
+  symptoms: readonly FailureSymptom[],
+  known: readonly FailureSymptom[],
+  matchesAliases = false,
+): boolean {
   const keys = new Set(known.map(symptomKey));
-  const isKnown = (one: FailureSymptom): boolean => [one, one.alias ?? one].some((name) => keys.has(symptomKey(name)));
+  const isKnown = (one: FailureSymptom): boolean =>
+    keys.has(symptomKey(one)) || (matchesAliases && one.alias !== undefined && keys.has(symptomKey(one.alias)));
   return symptoms.length > 0 && symptoms.every(isKnown);
 }
 

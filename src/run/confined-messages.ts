@@ -11,7 +11,6 @@ import {
 } from '../core/errors.ts';
 import { MachineError } from '../core/machine-error.ts';
 import type { MaskedValue } from '../core/published-secrets.ts';
-import type { StoredHooks } from '../core/stored-hooks.ts';
 import type { Wait, WaitStatus } from '../core/waits.ts';
 import type { RunReport } from '../report/run-report.ts';
 import type { Progress } from './drive/progress.ts';
@@ -22,8 +21,6 @@ import type { RunFolder } from './results/run-folders.ts';
 export interface ConfinedJob extends Pick<RecordSettings, 'resultsFolder' | 'logFolder' | 'omitsClockFaults'> {
   readonly plan: RunPlan;
   readonly folder: Pick<RunFolder, 'path' | 'name'> | null;
-  /** The adapters for plans that an older version has saved. */
-  readonly hooks: readonly (keyof StoredHooks)[];
 }
 
 /** A message to the confined process. The job comes first. */

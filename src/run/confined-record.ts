@@ -8,7 +8,6 @@ import { mkdirSync } from 'node:fs';
 import { HarnessError, Interruption } from '../core/errors.ts';
 import { addMaskedValues } from '../core/published-secrets.ts';
 import { addSecrets } from '../core/secrets.ts';
-import { type StoredHooks, storedHooks } from '../core/stored-hooks.ts';
 import { type Wait, waitingFor } from '../core/waits.ts';
 import type { ConfinedProcesses } from '../environments/environment.ts';
 import { type Instruction, type Report, toError } from './confined-messages.ts';
@@ -30,10 +29,9 @@ export async function recordConfined(
     clientMayReach: system.kind === 'store' ? (system.clientMayReach ?? []) : [],
   });
   const send = (instruction: Instruction): void => child.send(instruction);
-  const hooks = Object.keys(storedHooks) as (keyof StoredHooks)[];
   send({
     kind: 'job',
-    job: { plan: test.plan, folder, resultsFolder, logFolder, hooks, ...(omitsClockFaults && { omitsClockFaults }) },
+    job: { plan: test.plan, folder, resultsFolder, logFolder, ...(omitsClockFaults && { omitsClockFaults }) },
   });
   const abort = (): void =>
     send({ kind: 'abort', reason: signal.reason instanceof Interruption ? signal.reason.message : null });

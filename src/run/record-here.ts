@@ -13,6 +13,7 @@ import type { Cluster, Deployment, Environment } from '../environments/environme
 import { crashOf, isMessageFault, isThreadStall } from '../environments/faults.ts';
 import { setAssertionsEnabled } from '../protocol/assertion.ts';
 import { StoreTiming } from '../protocol/store-timing.ts';
+import { siteAliasesFor } from '../stored/site-ids/site-aliases.ts';
 import { BlockedStart, addBlocked, listRelevant } from './confinement.ts';
 import { drive } from './drive/driver.ts';
 import { type Progress, describeProgress } from './drive/progress.ts';
@@ -57,6 +58,7 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
           nemesis.needs.includes('disk') || variants.some(({ needs }) => needs === 'kill:power'),
       ) || listFaults(plan).some((fault) => fault.kind === 'disk' || crashOf(fault) === 'power'),
     hasMessageFaults: listFaults(plan).some(isMessageFault),
+    siteAliases: siteAliasesFor(listFaults(plan)),
     hasThreadStalls: planned.selections.some(stallsThreads) || listFaults(plan).some(isThreadStall),
     startFaults: listStartFaults(plan),
     upgradeFrom: plan.upgradeFrom,

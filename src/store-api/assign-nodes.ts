@@ -5,7 +5,6 @@
 import { UsageError } from '../core/errors.ts';
 import { groupBy } from '../core/group-by.ts';
 import type { NodeId } from '../core/ids.ts';
-import type { NodeGuesses } from '../core/stored-hooks.ts';
 import { unknownName } from '../core/suggest.ts';
 import {
   type Candidate,
@@ -14,6 +13,7 @@ import {
   type OpenQuestions,
   isJob,
   noPort,
+  type NodeGuesses,
 } from '../protocol/members.ts';
 import { type MemberEntry, defaultRole, parseEntry } from '../protocol/member-entries.ts';
 import type { StoreDefinition, StoreRole } from './definition.ts';

@@ -5,7 +5,6 @@
 import { formatLatency } from '../core/options/latency.ts';
 import { formatFaultPattern } from '../core/options/settings.ts';
 import { type Fields, isFields } from './format.ts';
-import type { OwnOptionNames } from '../core/stored-hooks.ts';
 
 /** Maps each stored name to the current one. */
 type Aliases = ReadonlyMap<string, string>;
@@ -70,14 +69,22 @@ export function upgradeOptions(plan: Fields): Fields {
   return { systemOptions: upgrade('system'), workloadOptions: upgrade('workload') };
 }
 
-export const ownOptionNames: OwnOptionNames = (kind, { name, options }, values) => {
+/**
+ * Undoes a wrong renaming by `upgradeOptions`. A user's own system or workload may share its name with a built-in one,
+ * and still declare the old option. Returns the values under the names that it really declares.
+ */
+export function restoreOwnOptions<Value>(
+  kind: 'system' | 'workload',
+  { name, options }: { readonly name: string; readonly options: readonly { readonly name: string }[] },
+  values: { readonly [name: string]: Value },
+): { readonly [name: string]: Value } {
   const isDeclared = (option: string): boolean => options.some((one) => one.name === option);
   const renamed = [...(optionAliases.get(`${kind} ${name}`) ?? [])];
   const reverted = new Map(
     renamed.flatMap(([former, current]) => (isDeclared(former) && !isDeclared(current) ? [[current, former]] : [])),
   );
   return renameKeys(values, (option) => reverted.get(option) ?? option);
-};
+}
 
 interface Tested {
   readonly system: string;

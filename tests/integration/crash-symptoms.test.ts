@@ -1,14 +1,12 @@
 /** Follows the recorded output of real crashes to their symptoms. Version 1.0 wrote symptoms-1.0.json from the same files. */
 import { readFileSync } from 'node:fs';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { toCaseResult } from '../../src/campaigns/sweep/case-outcome.ts';
 import { fakeSeedResult } from '../../src/campaigns/testing/seed-results.ts';
-import { storedHooks } from '../../src/core/stored-hooks.ts';
 import { withOutput } from '../../src/environments/program-error.ts';
 import { readExit } from '../../src/environments/read-exit.ts';
 import { type FailureSymptom, areAllAmong } from '../../src/report/failure-symptom.ts';
 import { listSymptoms } from '../../src/run/facts/failure-identity.ts';
-import { installHooks } from '../../src/stored/install.ts';
 
 const read = (file: string): string =>
   readFileSync(new URL(`../../src/environments/testdata/crashes/${file}`, import.meta.url), 'utf8');
@@ -24,21 +22,14 @@ function symptomsOf(recorded: string): readonly FailureSymptom[] {
   });
 }
 
-function installAliases(): void {
-  installHooks(['symptoms']);
-  onTestFinished(() => void delete storedHooks.symptoms);
-}
-
 it.each(Object.entries<FailureSymptom>(JSON.parse(read('symptoms-1.0.json'))))(
   'an entry of version 1.0 still matches %s',
   (file, known) => {
-    installAliases();
-    expect(areAllAmong(symptomsOf(read(file)), [known])).toBe(true);
+    expect(areAllAmong(symptomsOf(read(file)), [known], true)).toBe(true);
   },
 );
 
 it("a memory error at a message is like version 1.0's entry for that crash, but a stall there is not", () => {
-  installAliases();
   const site = { id: 'a', from: 'api', to: 'db', request: 'COMMIT' };
   const planned = { siteId: 'a', problem: { type: 'message', site, effect: 'reset' } } as never;
   const known = { kind: 'case', outcome: 'crashed', fault: 'reset', site: 'api to db: COMMIT' } as const;
@@ -49,19 +40,14 @@ it("a memory error at a message is like version 1.0's entry for that crash, but 
       fakeSeedResult(1, { kind: 'finding', affectedCall, symptoms: [{ kind: 'finding', finding }] }),
     ),
   );
-  expect(results.map(({ symptoms = [] }) => areAllAmong(symptoms, [known]))).toEqual([true, false]);
+  expect(results.map(({ symptoms = [] }) => areAllAmong(symptoms, [known], true))).toEqual([true, false]);
 });
 
-it('an exit is read a second time only for an entry that needs it', () => {
+it('the message that version 1.0 read from an exit matches only an entry of that version', () => {
   const shell = 'Error: the program redis-server exited with status 1.';
   const recorded = `1\n42:M 01 Jan 2025 00:00:18.346 # Can't persist AOF for fsync error. Exiting...\n${shell}\n`;
-  delete storedHooks.symptoms;
-  const before = symptomsOf(recorded)[0]?.alias;
-  installAliases();
-  expect([before, symptomsOf(recorded)[0]?.alias]).toEqual([
-    undefined,
-    { kind: 'finding', finding: 'exit', message: 'Error: the program redis-server exited with status N.' },
-  ]);
+  const known = { kind: 'finding', finding: 'exit', message: shell.replace('1', 'N') } as const;
+  expect([true, false].map((isOld) => areAllAmong(symptomsOf(recorded), [known], isOld))).toEqual([true, false]);
 });
 
 it.each([

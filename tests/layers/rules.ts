@@ -46,16 +46,20 @@ const schedule = 'src/run/schedule';
 const engine = ['src/core', 'src/protocol', 'src/generators', 'src/nemesis', schedule, 'src/report', 'knossos-ts'];
 /** The upgrades of files that have an earlier format. */
 const stored = 'src/stored';
-/** The only files that may import those upgrades. Each reads one kind of file. */
+/** The only files that may import those upgrades. */
 const fileReaders = [
   'src/campaigns/known-failures/entries.ts',
   'src/campaigns/merge/shard-result.ts',
-  // A worker thread gets its plans from a reader in another thread, so it installs that thread's hooks.
-  'src/campaigns/seeds/serve-jobs.ts',
   'src/run/results/read-report.ts',
   'src/run/results/read-run.ts',
   'src/run/results/records.ts',
   'src/run/results/stored-plan.ts',
+  // These finish an upgrade that needs the loaded store, its traffic, or a new failure. See src/stored/README.md.
+  'src/campaigns/sweep/case-outcome.ts',
+  'src/catalogue/resolve-store.ts',
+  'src/run/facts/failure-identity.ts',
+  'src/run/plan/expand.ts',
+  'src/run/record-here.ts',
 ];
 const testLibraries = ['vitest', 'fast-check', 'playwright-core'];
 
@@ -176,6 +180,7 @@ export const layers: readonly Layer[] = [
   {
     path: stored,
     allowed: ['src/core', 'src/report', 'src/environments', 'src/environments/simulation', 'knossos-ts'],
+    types: ['src/protocol'],
     external: true,
   },
   { path: schedule, allowed: ['src/core', 'src/nemesis', 'src/environments/faults.ts'], external: false },

@@ -1,9 +1,8 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, expect, it } from 'vitest';
 import { secretReference } from '../../core/secrets.ts';
-import { storedHooks } from '../../core/stored-hooks.ts';
 import { longFork } from '../../run/facts/anomalies.ts';
 import { type Entry, readEntries } from './entries.ts';
 import { planEntry, writeEntry } from './keep.ts';
@@ -77,11 +76,10 @@ it.each([
   [{ symptoms: [stale] }, false],
   [{ schema: 2, symptoms: [crash] }, false],
   [{ schema: 2, symptoms: [crash], matchesAliases: true }, true],
-])('an entry with %j needs the aliases of symptoms: %s', (fields, isNeeded) => {
-  delete storedHooks.symptoms;
-  onTestFinished(() => void delete storedHooks.symptoms);
-  readEntries(folderWith({ 'a.json': json(fields) }));
-  expect('symptoms' in storedHooks).toBe(isNeeded);
+])('an entry with %j matches the aliases of symptoms: %s', (fields, isNeeded) => {
+  const entries = readEntries(folderWith({ 'a.json': json(fields) })).map((one) => ({ ...one, refusal: undefined }));
+  const alias = fields.symptoms[0] as typeof crash;
+  expect(findLike([{ ...crash, message: 'hole', alias }], entries) !== undefined).toBe(isNeeded);
 });
 
 it('a cycle in an entry of format 1 also stands for a long fork', () => {
@@ -95,7 +93,6 @@ it.each([
   [crash, { symptoms: [crash] }],
   [lost, { symptoms: [crash, lost], matchesAliases: true }],
 ])('keeping %j rewrites an entry of format 1, which matches aliases until all are confirmed', (symptom, fields) => {
-  onTestFinished(() => void delete storedHooks.symptoms);
   const folder = folderWith({ 'a.json': json({ symptoms: [crash] }) });
   writeEntry(planEntry(folder, { tested, symptoms: [symptom] }, { name: 'a' }));
   expect(JSON.parse(readFileSync(join(folder, 'a.json'), 'utf8'))).toEqual({ schema: 2, ...content, ...fields });

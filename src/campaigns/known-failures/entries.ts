@@ -15,7 +15,6 @@ import { withPeriod } from '../../core/format.ts';
 import type { FailureSymptom } from '../../report/failure-symptom.ts';
 import { listEntries } from '../../run/results/run-folders.ts';
 import { maxScriptBytes, scriptFile } from '../../run/results/stored-plan.ts';
-import { installHooks } from '../../stored/install.ts';
 import { upgradeKnownFailure } from '../../stored/known-failure.ts';
 import type { SavedSymptoms } from '../failure-file.ts';
 import type { Tested } from '../known-verdict.ts';
@@ -157,6 +156,5 @@ function readEntry(path: string, name: string): Entry {
   const entry = { ...fields, name, path };
   const script = scriptPathOf(entry);
   if (script !== undefined && !existsSync(script)) throw malformed(`its script ${script} does not exist`);
-  if (entry.matchesAliases) installHooks(['symptoms']);
   return entry;
 }

@@ -63,6 +63,7 @@ export function findLike(symptoms: readonly FailureSymptom[], entries: readonly 
     areAllAmong(
       symptoms,
       entry.symptoms.filter((one) => !isSilentExit(one)),
+      entry.matchesAliases,
     ),
   );
   const entry =
@@ -84,12 +85,16 @@ function compare(
   const like = findLike(symptoms, entries);
   if (like !== undefined) return { like };
   const [nearest] = entries
-    .map(({ name, symptoms: known }) => ({ name, missing: symptoms.filter((one) => !areAllAmong([one], known)) }))
+    .map(({ name, symptoms: known, matchesAliases }) => ({
+      name,
+      missing: symptoms.filter((one) => !areAllAmong([one], known, matchesAliases)),
+    }))
     .toSorted((one, other) => one.missing.length - other.missing.length);
   if (nearest === undefined) return {};
   if (symptoms.some(isSilentExit)) return { unlike: 'A node exited without a message, which is like no entry.' };
-  const known = entries.flatMap((entry) => entry.symptoms);
-  const unseen = symptoms.filter((one) => !areAllAmong([one], known));
+  const unseen = symptoms.filter(
+    (one) => !entries.some((entry) => areAllAmong([one], entry.symptoms, entry.matchesAliases)),
+  );
   if (unseen.length === 0)
     return {
       unlike:

@@ -38,6 +38,6 @@ export function judgeEntry(entry: Entry, { kind, symptoms = [] }: Pick<RunSummar
   if (!isFailing({ kind })) return 'inconclusive';
   const expected = [...entry.symptoms, ...(entry.script?.symptoms ?? [])];
   // A script without an entry file has no recorded symptoms, so any failure of that script is a regression.
-  if (expected.length > 0 && !areAllAmong(symptoms, expected)) return 'fails differently';
+  if (expected.length > 0 && !areAllAmong(symptoms, expected, entry.matchesAliases)) return 'fails differently';
   return entry.state === 'fixed' ? 'regression' : 'still fails';
 }

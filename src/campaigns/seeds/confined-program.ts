@@ -8,7 +8,7 @@ import { type Instruction, toFailure } from '../../run/confined-messages.ts';
 import { serveRecord } from '../../run/confined-recorder.ts';
 import { onUnownedError } from '../../store-api/isolation.ts';
 import { nodeProgram } from '../environments.ts';
-import { answerJob, loadCatalogue } from './serve-jobs.ts';
+import { loadCatalogue } from './serve-jobs.ts';
 
 const send = (report: object): void => void sendMessage(report).catch(() => null);
 
@@ -20,12 +20,10 @@ process.on('disconnect', () => process.exit(0));
 const instructions = getEachMessage() as AsyncIterableIterator<Instruction>;
 const { value: first } = (await instructions.next()) as { readonly value: Instruction };
 invariant(first.kind === 'job', () => 'the job must come first');
-const { hooks, plan } = first.job;
-await answerJob(hooks, () =>
-  serveRecord(first.job, {
-    instructions,
-    send,
-    environment: local(nodeProgram),
-    loadCatalogue: () => loadCatalogue({ system: plan.system, source: plan.source ?? undefined }),
-  }),
-);
+const { plan } = first.job;
+await serveRecord(first.job, {
+  instructions,
+  send,
+  environment: local(nodeProgram),
+  loadCatalogue: () => loadCatalogue({ system: plan.system, source: plan.source ?? undefined }),
+});

@@ -5,7 +5,6 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getEachMessage, sendMessage } from 'execa';
-import type { StoredHooks } from '../../core/stored-hooks.ts';
 import { enclosed } from '../../environments/local/isolated/enclosed.ts';
 import type { StoreImages } from '../../environments/simulation/server/container/store-images.ts';
 import { cpuSecondsWithChildren, othersCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
@@ -91,9 +90,7 @@ process.on('disconnect', () => process.exit(0));
 setInterval(() => void sendMessage('alive'), 1000);
 
 for await (const message of getEachMessage()) {
-  const { id, job, hooks } = message as { id: number; job: IsolatedJob; hooks: readonly (keyof StoredHooks)[] };
+  const { id, job } = message as { id: number; job: IsolatedJob };
   const send: Send = (body) => void sendMessage({ id, body });
-  void answerJob<unknown>(hooks, () => ('trial' in job ? runTrial(job.trial, job.images) : runSeed(job, send))).then(
-    send,
-  );
+  void answerJob<unknown>(() => ('trial' in job ? runTrial(job.trial, job.images) : runSeed(job, send))).then(send);
 }

@@ -7,7 +7,6 @@ import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { execa } from 'execa';
 import { UnsupportedError } from '../../core/errors.ts';
-import { storedHooks } from '../../core/stored-hooks.ts';
 import { enclose } from '../../environments/local/isolated/enclosure.ts';
 import { bundledPath } from '../../environments/os/compiled-path.ts';
 import type { StoreImages } from '../../environments/simulation/server/container/store-images.ts';
@@ -136,7 +135,7 @@ export class IsolatedWorker {
       if (own === id && 'progress' in body) onProgress?.(body.progress);
       return own === id && 'ok' in body;
     };
-    const sent = child.sendMessage({ id, job, hooks: Object.keys(storedHooks) });
+    const sent = child.sendMessage({ id, job });
     const [reply] = await Promise.all([child.getOneMessage({ filter }), sent]).catch(async (cause: unknown) => {
       if (this.#process === child) this.#process = undefined;
       const { stderr } = await child;

@@ -1,7 +1,6 @@
 /** The worker threads that run simulations. */
 import { type MessagePort, Worker } from 'node:worker_threads';
 import { HarnessError } from '../../core/errors.ts';
-import { storedHooks } from '../../core/stored-hooks.ts';
 import { serveImages } from '../../environments/unpacked-images/image-provider.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { programName } from '../installation.ts';
@@ -24,7 +23,7 @@ export class JobThread<Request> {
   readonly #worker: Worker;
 
   constructor(program: URL, task: WorkerTask) {
-    const workerData = { ...task, program: programName(), imagePort: serveImages(), hooks: Object.keys(storedHooks) };
+    const workerData = { ...task, program: programName(), imagePort: serveImages() };
     const resourceLimits = { maxYoungGenerationSizeMb };
     this.#worker = new Worker(program, { workerData, resourceLimits, transferList: [workerData.imagePort] });
   }

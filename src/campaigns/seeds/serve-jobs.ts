@@ -15,11 +15,9 @@ import {
   messageOf,
 } from '../../core/errors.ts';
 import { MachineError, inTemporary, isExhausted, machineError } from '../../core/machine-error.ts';
-import type { StoredHooks } from '../../core/stored-hooks.ts';
 import { requestImagesFrom } from '../../environments/unpacked-images/image-provider.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
-import { installHooks } from '../../stored/install.ts';
 import type { SeedProgress } from './seed-job.ts';
 
 export interface WorkerTask {
@@ -51,16 +49,9 @@ export function loadCatalogue({
   return known;
 }
 
-/**
- * Runs a job in a worker thread, and returns its result or its error. First installs `hooks`, the adapters for runs
- * that an older version of harness saved, so that the worker reads such runs as its parent does.
- */
-export async function answerJob<Value>(
-  hooks: readonly (keyof StoredHooks)[],
-  run: () => Promise<Value>,
-): Promise<WorkerReply<Value>> {
+/** Runs a job in a worker, and returns its result or its error. */
+export async function answerJob<Value>(run: () => Promise<Value>): Promise<WorkerReply<Value>> {
   try {
-    installHooks(hooks);
     return { ok: true, value: await run() };
   } catch (thrown) {
     // If a resource such as disk space ran out, name the temporary folder, where the job's servers keep their files.
@@ -85,9 +76,9 @@ export function toError({ kind, error }: WorkerReply<unknown> & { readonly ok: f
 
 /** Answers each message of the parent thread with the result of `run`, or with its error. */
 export function serveJobs(run: (job: never) => Promise<unknown>): void {
-  const { imagePort, hooks } = workerData as { readonly imagePort: MessagePort; readonly hooks: (keyof StoredHooks)[] };
+  const { imagePort } = workerData as { readonly imagePort: MessagePort };
   requestImagesFrom(imagePort);
-  const answer = (job: never): Promise<WorkerReply<unknown>> => answerJob(hooks, () => run(job));
+  const answer = (job: never): Promise<WorkerReply<unknown>> => answerJob(() => run(job));
   parentPort?.on('message', (job: unknown) => void answer(job as never).then(postToParent));
 }
 

@@ -3,9 +3,9 @@
  * call or message.
  */
 import type { Reaction } from '../../core/observed/fault-effects.ts';
-import { storedHooks } from '../../core/stored-hooks.ts';
 import type { FailureSymptom } from '../../report/failure-symptom.ts';
 import { type Excuse, type FailOn, failOnChoices, listFailOn, noticeKinds } from '../../report/notices.ts';
+import { wasCrashedCase } from '../../stored/symptom-aliases.ts';
 import { toDiskSymptom } from '../cases/case-symptom.ts';
 import { type SeedResult, isConclusive, isFailing } from '../seed-result.ts';
 import { concurrentCalls } from './network/message-target.ts';
@@ -51,9 +51,8 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
     return { ...own, symptoms: [{ kind: 'finding', finding: 'assertion', message }, ...symptoms], identity: message };
   }
   if (outcome !== 'failed') return { ...own, symptoms };
-  const other =
-    isMessageCase(one) && fault !== null && result.symptoms && storedHooks.symptoms?.nameOutcome(result.symptoms);
-  const alias = other && { alias: toSymptom({ ...own, outcome: other }) };
+  const wasCrashed = isMessageCase(one) && fault !== null && result.symptoms && wasCrashedCase(result.symptoms);
+  const alias = wasCrashed && { alias: toSymptom({ ...own, outcome: 'crashed' }) };
   return {
     ...own,
     symptoms: symptoms.map((it) => ({ ...it, ...alias })),

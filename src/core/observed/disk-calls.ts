@@ -20,7 +20,7 @@ export interface CallSite {
   readonly functions: readonly string[];
   /**
    * The values of `stack` and `code` as an earlier release computed them. They let a fault script saved by that release
-   * find this call site. See `storedHooks`.
+   * find this call site. See `SiteAliases`.
    */
   readonly alias?: Pick<CallSite, 'stack' | 'code'>;
   /** The node's previous call, such as `sync wal/*.log`. It tells callers apart that the stack does not. */

@@ -25,6 +25,11 @@ export interface NodeExit {
   readonly lastLine?: string;
   /** The position in the program's source, such as `raft.go:120`. */
   readonly position?: string;
+  /**
+   * The message and the position that version 1.0 reads from the same output, if they differ. The known failures that it
+   * saved contain them, and the output is gone by the time of the comparison.
+   */
+  readonly former?: { readonly message: string; readonly position?: string };
   /** Everything that may explain the exit. */
   readonly circumstances: readonly Circumstance[];
 }

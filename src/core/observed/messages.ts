@@ -2,7 +2,6 @@
  * Describes the messages between the services of a simulated store, and the faults that target a single message. A
  * message is the data of one TCP write.
  */
-import { storedHooks } from '../stored-hooks.ts';
 import { type UnreadSite, fitsSite, nameUnreadMessage } from './unread-sites.ts';
 
 /**
@@ -43,13 +42,18 @@ export interface SeenSite extends MessageSite {
   readonly role: MessageRole;
   /** Set if the write starts an HTTP/1 reply that reports no error. */
   readonly isHttpReply?: true | undefined;
+  /**
+   * The ids that earlier releases gave to this message; see `SiteAliases`. They may be hashes of payloads, so the field
+   * is not enumerable, and nothing prints or saves it.
+   */
+  readonly aliases?: readonly string[];
 }
 
 /**
  * Whether an observed message is of the kind that a fault targets (`site`), such as a certain request from n1 to n2.
  */
 export function isSite(seen: SeenSite, site: MessageSite): boolean {
-  if (site.unread === undefined) return seen.id === site.id || storedHooks.sites?.hasAlias(seen, site.id) === true;
+  if (site.unread === undefined) return seen.id === site.id || seen.aliases?.includes(site.id) === true;
   const isSameWay = seen.from === site.from && seen.to === site.to && seen.reply === site.reply;
   return isSameWay && seen.unread !== undefined && fitsSite(seen.unread, site.unread);
 }

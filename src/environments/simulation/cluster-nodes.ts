@@ -166,6 +166,7 @@ export class ClusterNodes {
       random: chosenStream(choices, `${node} files`, random.fork(`files ${node}`)),
       onCall: onDiskCall && ((call) => onDiskCall(node, timeline.now(), call)),
       fileSystem,
+      siteAliases: deployment.siteAliases,
     });
     return new Programs({
       directory,

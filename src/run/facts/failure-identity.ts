@@ -11,11 +11,11 @@
 import { basename } from 'node:path';
 import type { NodeExit } from '../../core/observed/exits.ts';
 import { splitPosition } from '../../core/observed/stack-trace.ts';
-import { storedHooks } from '../../core/stored-hooks.ts';
 import { type FailureSymptom, distinctSymptoms, exitFindings } from '../../report/failure-symptom.ts';
 import type { Incident } from '../../report/incident.ts';
 import type { FindingReport, RunReport } from '../../report/run-report.ts';
 import { readQuotedExit } from '../../environments/quoted-exit.ts';
+import { formerError } from '../../stored/symptom-aliases.ts';
 import { changesData } from './anomalies.ts';
 
 type Failures = Pick<RunReport, 'models' | 'findings' | 'incidents'>;
@@ -114,7 +114,7 @@ const fromIncident = (claim: string, { warning, anomaly: worst, otherAnomalies =
 function fromFinding(found: FindingReport): FailureSymptom {
   if (found.assertion !== undefined) return { kind: 'finding', finding: found.kind, message: found.assertion.id };
   const error = readError(found);
-  const alias = storedHooks.symptoms?.nameError(found.kind, error);
+  const alias = formerError(found.kind, error);
   const generalize = (text: string, place = findSourceLocation(found.text)): { message: string; file?: string } => ({
     message: mask(text),
     ...(place !== null && { file: basename(place.replace(/(?::\d+)+$/, '')) }),

@@ -1,4 +1,5 @@
 /** Expands a request into a complete plan, and rejects invalid or unsupported input before anything starts. */
+import { restoreOwnOptions } from '../../stored/names.ts';
 import { traitsOf } from '../../core/environment-traits.ts';
 import { UsageError } from '../../core/errors.ts';
 import { type NemesisList, includesAll } from '../../core/options/nemesis-list.ts';
@@ -54,7 +55,6 @@ import { defaultsForSystem } from './timing.ts';
 import type { Script } from './script.ts';
 import type { Timing } from '../../protocol/store-timing.ts';
 import { loadOf } from './load.ts';
-import { storedHooks } from '../../core/stored-hooks.ts';
 
 /** The command-line options of a run. Undefined fields get their defaults. */
 export interface PlanRequest {
@@ -406,8 +406,8 @@ export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
   const system = findSystem(plan.system, catalogue);
   const nemeses = nemesesFor(system, catalogue);
   const workload = findWorkload(plan.workload, system, catalogue);
-  const values = storedHooks.options?.('system', system, plan.systemOptions) ?? plan.systemOptions;
-  const workloadOptions = storedHooks.options?.('workload', workload, plan.workloadOptions) ?? plan.workloadOptions;
+  const values = restoreOwnOptions('system', system, plan.systemOptions);
+  const workloadOptions = restoreOwnOptions('workload', workload, plan.workloadOptions);
   return {
     plan: { ...plan, ...readSecrets(system, values), workloadOptions },
     system: restrictTo(systemFor(system, workload), { bug: plan.bug, values }),

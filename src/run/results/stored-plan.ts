@@ -19,7 +19,6 @@ import type { RunSize, Shrinkage } from '../../report/shrinkage.ts';
 import { upgraded } from '../../stored/format.ts';
 import { upgradePlanFile } from '../../stored/plan.ts';
 import { failOnChoices } from '../../report/notices.ts';
-import { installHooksFor } from '../../stored/install.ts';
 import { findOnPath } from './find-on-path.ts';
 import type { PlannedNetwork } from '../plan/network.ts';
 import {
@@ -31,7 +30,7 @@ import {
   paceIn,
 } from '../plan/plan.ts';
 import { maskedOptions } from '../plan/secret-options.ts';
-import { type Script, faultsIn } from '../plan/script.ts';
+import { type Script } from '../plan/script.ts';
 import { disturbanceSchema, formatScript, scriptSchema } from '../script/script-format.ts';
 import { findScriptProblem } from '../script/script-problems.ts';
 import { plannedSchedule } from './schedule-file.ts';
@@ -348,7 +347,6 @@ function parsePlanFile(content: unknown, path: string, invalid: (problem: string
 function fromPlanFile(file: ParsedFile, planned: PlannedPattern, folder: string): ReadPlan {
   const { format, startedAt, versions, command, plan } = file;
   const source = plan.source && locateSource(plan.source, folder);
-  installHooksFor(planned.kind === 'script' ? faultsIn(planned.script).map(({ fault }) => fault) : [], source);
   return { format, startedAt, versions, command, plan: { ...plan, pattern: planned, source } };
 }
 

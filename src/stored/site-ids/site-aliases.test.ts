@@ -1,23 +1,20 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { isAtSite } from '../../core/observed/disk-calls.ts';
 import { type SeenSite, isSite } from '../../core/observed/messages.ts';
-import { storedHooks } from '../../core/stored-hooks.ts';
 import type { Fault } from '../../environments/faults.ts';
 import { readStack } from '../../environments/simulation/disk/call-stack.ts';
 import { TcpConversation } from '../../environments/simulation/server/tcp-conversation.ts';
-import { installHooks } from '../install.ts';
-import { hasMarkedSites, markSites } from './site-aliases.ts';
+import { markSites, siteAliasesFor } from './site-aliases.ts';
 
-beforeEach(() => installHooks(['sites']));
-afterEach(() => void delete storedHooks.sites);
+const oldFault = { kind: 'packets', weather: { type: 'message', site: { id: 'a', format: 1 } } } as unknown as Fault;
 
 type Write = Buffer | string;
 
 /** Plays writes of the caller, which arrive at once, and replies, which are in a list. Returns the sites of each. */
 function play(...writes: (Write | [Write])[]): readonly (readonly SeenSite[])[] {
-  const conversation = new TcpConversation('api', 'db', new Map());
+  const conversation = new TcpConversation('api', 'db', new Map(), undefined, siteAliasesFor([oldFault]));
   return writes.map((write) => {
     if (Array.isArray(write)) return conversation.reply(Buffer.from(write[0]));
     const sites = conversation.request(Buffer.from(write));
@@ -56,10 +53,11 @@ test('a current id does not find the messages that formerly had its name', () =>
   expect([hidden.request, isSite(numbered, hidden)]).toEqual(['SET *', false]);
 });
 
-test('without the hook, a message has only its current id', () => {
-  delete storedHooks.sites;
-  const [[seen]] = play(command('SET', 'order_17', '1')) as [[SeenSite]];
-  expect(isSite(seen, { ...seen, id: '5fd2ec' })).toBe(false);
+test('a message has former ids only in a run that needs them, and they are never saved', () => {
+  const bytes = Buffer.from(command('SET', 'order_17', '1'));
+  const [current] = new TcpConversation('api', 'db', new Map()).request(bytes) as [SeenSite];
+  expect(isSite(current, { ...current, id: '5fd2ec' })).toBe(false);
+  expect(JSON.stringify(play(bytes))).toBe(JSON.stringify([[current]]));
 });
 
 /** `captures.test.ts` describes these files. */
@@ -82,7 +80,7 @@ test.each(readdirSync(captures))('each id in %s finds its write, or the write th
 test('a disk call is at a site that was recorded without the frames of a Python extension', () => {
   const siteOf = (previous: string, ...frames: readonly (readonly [file: string, name: string])[]) => {
     const text = frames.map(([file, name]) => `${file}\t${name.length}\t${file}\t${name}\n`).join('');
-    return { call: 'write', file: 'db', previous, ...readStack(text) } as const;
+    return { call: 'write', file: 'db', previous, ...readStack(text, siteAliasesFor([oldFault])) } as const;
   };
   const site = siteOf('sync db', ['libc.so.6', 'write'], ['_db.cpython-313.so', 'flush']);
   expect(['write', 'pwrite'].map((name) => isAtSite(site, siteOf('', ['libc.so.6', name])))).toEqual([true, false]);
@@ -97,7 +95,7 @@ test.each([
 ])('the upgrade of a script with the fault %j marks a site: %s', (fault, isMarked) => {
   const script = { actions: [{ type: 'inject', fault }] };
   const scripts = [script, markSites(script) as typeof script];
-  expect(scripts.map(({ actions }) => hasMarkedSites(actions.map((one) => one.fault as Fault)))).toEqual([
+  expect(scripts.map(({ actions }) => siteAliasesFor(actions.map((one) => one.fault as Fault)) !== undefined)).toEqual([
     false,
     isMarked,
   ]);

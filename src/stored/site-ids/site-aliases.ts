@@ -3,7 +3,7 @@
  * tags each such site with `"format": 1`. The tag is part of the fault, so it survives when the script is shrunk and
  * saved.
  */
-import type { SiteAliases } from '../../core/stored-hooks.ts';
+import type { SiteAliases } from '../../core/observed/site-aliases.ts';
 import type { Fault } from '../../environments/faults.ts';
 import { extensionFile, hashFrames, parseFrames } from '../../environments/simulation/disk/call-stack.ts';
 import type { Sessions } from '../../environments/simulation/server/protocols/protocol.ts';
@@ -29,38 +29,32 @@ export function markSites(script: unknown): unknown {
   return { ...script, actions };
 }
 
-export const hasMarkedSites = (faults: readonly Fault[]): boolean =>
+const hasMarkedSites = (faults: readonly Fault[]): boolean =>
   faults.some((fault) => {
     const problem = fault.kind === 'packets' ? fault.weather : fault.kind === 'disk' ? fault.trouble : {};
     return 'site' in problem && isFields(problem.site) && problem.site['format'] === 1;
   });
 
-/**
- * The old ids of each observed site. They may be hashes of payloads, so they live here, where nothing prints or saves
- * them.
- */
-const idsBySite = new WeakMap<object, readonly string[]>();
-
-const sessionsByRun = new WeakMap<object, Sessions>();
-
-export const siteAliases: SiteAliases = {
-  followConnection(caller, server, run) {
-    const sessions: Sessions = sessionsByRun.get(run) ?? new Map();
-    sessionsByRun.set(run, sessions);
-    const former = new FormerIds(caller, server, sessions);
-    return {
-      arrived: () => former.arrived(),
-      read(side, bytes: Buffer, sites) {
-        const ids = former.read(side, bytes, sites.length);
-        for (const [index, site] of sites.entries()) idsBySite.set(site, ids[index] ?? []);
-      },
-    };
-  },
-  hasAlias: (site, id) => idsBySite.get(site)?.includes(id) === true,
-  // Earlier releases cut a stack off at the first frame of a native Python extension.
-  hashStack(text) {
-    const frames = parseFrames(text);
-    const end = frames.findIndex(({ file }) => extensionFile.test(file));
-    return end < 0 ? undefined : hashFrames(frames.slice(0, end));
-  },
-};
+/** Returns the aliases for one run that injects these faults, or undefined if no fault has a site of format 1. */
+export function siteAliasesFor(faults: readonly Fault[]): SiteAliases | undefined {
+  if (!hasMarkedSites(faults)) return undefined;
+  const sessions: Sessions = new Map();
+  return {
+    followConnection(caller, server) {
+      const former = new FormerIds(caller, server, sessions);
+      return {
+        arrived: () => former.arrived(),
+        read(side, bytes: Buffer, sites) {
+          const ids = former.read(side, bytes, sites.length);
+          for (const [index, site] of sites.entries()) Object.defineProperty(site, 'aliases', { value: ids[index] });
+        },
+      };
+    },
+    // Earlier releases cut a stack off at the first frame of a native Python extension.
+    hashStack(text) {
+      const frames = parseFrames(text);
+      const end = frames.findIndex(({ file }) => extensionFile.test(file));
+      return end < 0 ? undefined : hashFrames(frames.slice(0, end));
+    },
+  };
+}

@@ -1,7 +1,7 @@
 /** Reads the stacks that the supervisor reports. `stack_describe` in `native/tracing/tracing.h` has the format. */
 import { createHash } from 'node:crypto';
 import type { CallSite } from '../../../core/observed/disk-calls.ts';
-import { storedHooks } from '../../../core/stored-hooks.ts';
+import type { SiteAliases } from '../../../core/observed/site-aliases.ts';
 
 export type CallStack = Pick<CallSite, 'stack' | 'code' | 'functions' | 'alias'>;
 
@@ -48,7 +48,7 @@ export const listFrames = (text: string): readonly string[] =>
     .filter(({ file, symbol }) => !runtimeFile.test(file) && !runtimeFunction.test(demangle(symbol)))
     .map(({ file, offset, symbol }) => `${demangle(symbol) || '?'} (${file}+0x${offset})`);
 
-export function readStack(text: string): CallStack {
+export function readStack(text: string, aliases?: SiteAliases): CallStack {
   const native = parseFrames(text);
   const hasExtension = native.some(({ file }) => extensionFile.test(file));
   // If the stack passes through a Python extension, recognize the interpreter by its file name. An extension can have
@@ -58,7 +58,7 @@ export function readStack(text: string): CallStack {
     .filter(({ file }) => !runtimeFile.test(file))
     .map(({ symbol }) => demangle(symbol))
     .filter((name) => name !== '' && !runtimeFunction.test(name));
-  const alias = storedHooks.sites?.hashStack(text);
+  const alias = aliases?.hashStack(text);
   return {
     ...hashFrames(frames),
     functions: [...new Set(names.map(shorten))].slice(0, maxFunctions),

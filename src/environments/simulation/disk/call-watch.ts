@@ -3,6 +3,7 @@
  * the node. The supervisor asks for this decision before the call (`disk-watch.c`).
  */
 import { constants } from 'node:os';
+import type { SiteAliases } from '../../../core/observed/site-aliases.ts';
 import type { Cancel } from '../../../core/time.ts';
 import { type CallSite, type DiskCall, type ObservedCall, diskCallKinds } from '../../../core/observed/disk-calls.ts';
 import type { Answerer } from '../../supervisor/supervisor-channel.ts';
@@ -23,6 +24,7 @@ export class CallWatch {
   readonly #watchers = new Set<CallWatcher>();
   readonly #onFailure: () => void;
   readonly #onCall: ((call: ObservedCall) => void) | undefined;
+  readonly #aliases: SiteAliases | undefined;
   /** The threads and asynchronous requests whose next sync fails. */
   readonly #failingSyncs = new Set<number>();
   readonly #hangingSyncs = new Set<number>();
@@ -30,7 +32,8 @@ export class CallWatch {
   #previous = '';
 
   /** `onFailure` is called whenever a call fails or is shortened, and `onCall` before every call. */
-  constructor(onFailure: () => void, onCall?: (call: ObservedCall) => void) {
+  constructor(onFailure: () => void, onCall?: (call: ObservedCall) => void, aliases?: SiteAliases) {
+    this.#aliases = aliases;
     this.#onCall = onCall;
     this.#onFailure = onFailure;
   }
@@ -77,7 +80,7 @@ export class CallWatch {
     const [path = '', target = ''] = texts.slice(0, 2).map((text) => text.slice('./'.length));
     const call = diskCallKinds[kind] ?? 'write';
     const file = generalizePath(path);
-    const site: CallSite = { call, file, ...readStack(texts[2] ?? ''), previous: this.#previous };
+    const site: CallSite = { call, file, ...readStack(texts[2] ?? '', this.#aliases), previous: this.#previous };
     this.#previous = `${call} ${file}`;
     const asked = { site, path, target, size, start, end };
     let intervention: Intervention | null = null;

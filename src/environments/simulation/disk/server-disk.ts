@@ -2,6 +2,7 @@
  * The disk of a supervised server or node program: a real folder that outlives the server's incarnations. This class
  * decides how long writes and syncs take, and whether they fail. A write takes effect once its latency has elapsed.
  */
+import type { SiteAliases } from '../../../core/observed/site-aliases.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { Observation } from '../../../core/observed/observations.ts';
 import { constants } from 'node:os';
@@ -48,6 +49,7 @@ export interface ServerDiskOptions {
   /** Called when a write has left unsynced data, and when a sync has started. */
   readonly onActivity: (kind: 'write' | 'sync') => void;
   readonly onCall?: ((call: ObservedCall) => void) | undefined;
+  readonly siteAliases?: SiteAliases | undefined;
   /** Default: ext4. */
   readonly fileSystem?: 'posix' | undefined;
 }
@@ -133,9 +135,13 @@ export class ServerDisk {
     this.#written = new WrittenBytes(options.folder);
     this.#maxQuickWrites = options.random.pick(quickRuns);
     this.#quickWriteTime = this.#draw(quickWriteTime);
-    this.#calls = new CallWatch(() => {
-      this.#hasFailed = true;
-    }, options.onCall);
+    this.#calls = new CallWatch(
+      () => {
+        this.#hasFailed = true;
+      },
+      options.onCall,
+      options.siteAliases,
+    );
   }
 
   /** The callback that answers the supervisor before each disk call. Undefined if no calls are watched. */

@@ -130,7 +130,7 @@ export class Servers {
     hasImage: (host: StreamHost) => boolean,
   ): Streams {
     const { system, deployment, timeline, network, messages } = this.#options;
-    const { hasMessageFaults, onTcpMessage, blocked } = deployment;
+    const { hasMessageFaults, onTcpMessage, siteAliases, blocked } = deployment;
     const serviceOf = (host: StreamHost): string =>
       projectOf(system)?.services[hosts.indexOf(host)]?.service ??
       (host.isNode ? (system.roleOf?.(host.name as NodeId) ?? 'node') : host.name);
@@ -146,6 +146,7 @@ export class Servers {
       },
       onData: (stage, from, to) => this.#onData(stage, from, to),
       serviceOf: hasMessageFaults === true || onTcpMessage !== undefined ? serviceOf : undefined,
+      siteAliases,
     });
     if (onTcpMessage !== undefined) streams.watch((message) => (onTcpMessage(message), 'send'));
     return streams;
@@ -332,6 +333,7 @@ export class Servers {
         this.#announce(node, kind);
       },
       fileSystem: deployment.fileSystem,
+      siteAliases: deployment.siteAliases,
       onCall: deployment.onDiskCall && ((call) => deployment.onDiskCall?.(node, timeline.now(), call)),
     });
     this.#disks.push(disk);

@@ -1,5 +1,6 @@
 /** The sockets of supervised hosts. Finds the listener of each TCP connection, and the host of each UDP datagram. */
 import { constants } from 'node:os';
+import type { SiteAliases } from '../../../core/observed/site-aliases.ts';
 import type { NodeId } from '../../../core/ids.ts';
 import type { ObservationOf } from '../../../core/observed/observations.ts';
 import type { BlockedAttempts } from '../../blocked-attempts.ts';
@@ -20,6 +21,7 @@ export interface StreamsOptions extends HostLinksOptions {
    * this function is not given, `watch` sees no messages.
    */
   readonly serviceOf?: ((host: StreamHost) => string) | undefined;
+  readonly siteAliases?: SiteAliases | undefined;
   /**
    * Set in a confined run. The loopback connections of a host without an image are recorded too, because outside the
    * simulation they would reach the machine's servers.
@@ -164,12 +166,12 @@ export class Streams {
     this.#noteIfOutside(host, target, `${address.includes(':') ? `[${address}]` : address}:${port}`);
     if (target === undefined)
       return incarnation.send({ kind: eventKinds.connected, number: id, data: `${ENETUNREACH}` });
-    const { serviceOf, onData } = this.#options;
+    const { serviceOf, siteAliases, onData } = this.#options;
     // A connection within one host has no sites, but its writes pass their cause on.
     const causes = serviceOf && this.causes.connect(host, target);
     const conversation =
       serviceOf && host !== target
-        ? new TcpConversation(serviceOf(host), serviceOf(target), this.#sessions, causes?.opener)
+        ? new TcpConversation(serviceOf(host), serviceOf(target), this.#sessions, causes?.opener, siteAliases)
         : null;
     const connection: Connection = {
       number: ++this.#connections,

@@ -4,7 +4,7 @@
  */
 import type { SeenSite } from '../../../core/observed/messages.ts';
 import { redact } from '../../../core/secrets.ts';
-import { type ConnectionAliases, storedHooks } from '../../../core/stored-hooks.ts';
+import type { ConnectionAliases, SiteAliases } from '../../../core/observed/site-aliases.ts';
 import { nameCause, nameUnreadRequest } from '../../../core/observed/unread-sites.ts';
 import { hashSite, hashUnreadSite } from '../../site-id.ts';
 import { type Chain, startTimerChain } from './causes.ts';
@@ -50,12 +50,12 @@ export class TcpConversation {
    * `caller` is the name of the service that opened the connection, and `server` the name of the service that accepted
    * it. `opener` is the chain of writes that has led to the connection.
    */
-  constructor(caller: string, server: string, sessions: Sessions, opener?: Chain) {
+  constructor(caller: string, server: string, sessions: Sessions, opener?: Chain, aliases?: SiteAliases) {
     this.#names = { caller, server };
     const fallback = { requests: skipAll, replies: skipAll };
     this.#parser = new ConnectionParser(protocols, { sessions, rules: namingRules }, () => fallback);
     this.#unread = new UnreadMessages(this.#names, opener);
-    this.#aliases = storedHooks.sites?.followConnection(caller, server, sessions);
+    this.#aliases = aliases?.followConnection(caller, server);
   }
 
   /** Records a write of the caller, and returns the sites of its requests. Pipelined requests give several sites. */
