@@ -12,6 +12,8 @@ import { type Draft, draftFromMembers, readComposeOrigin, resolveStore } from '.
 import type { Selection } from '../catalogue/selection.ts';
 import { UsageError, invariant, isUsageError } from '../core/errors.ts';
 import { withoutVariant } from '../core/options/nemesis-list.ts';
+import { watchClients } from '../environments/real/client-watch.ts';
+import { blockLimitsMs } from '../environments/stores/blocking-client.ts';
 import { BlockedAttempts } from '../environments/blocked-attempts.ts';
 import { findHandover } from '../environments/control-handover.ts';
 import { resolvePullPolicy } from '../environments/docker/images/pull-policy.ts';
@@ -193,6 +195,7 @@ async function findEntries(
     invariant(environment.discover !== undefined, () => `${environment.name} cannot discover nodes`);
     const logFolder = join(store, 'discovery');
     const blocked = needsConfinement(planned) ? new BlockedAttempts() : undefined;
+    using _ = watchClients(blockLimitsMs.start);
     return await environment
       .discover({ system, options, open, logFolder, start: timing?.start, blocked }, signal)
       .catch((error: unknown) => Promise.reject(addBlocked(error, listRelevant(blocked?.list() ?? [], system))));

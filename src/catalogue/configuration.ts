@@ -13,7 +13,7 @@ import { type RunPlan, type Source, defaultConfigFiles } from '../run/plan/plan.
 import { whileLoading } from '../store-api/address-translation.ts';
 import { type Configuration, defineConfig } from '../store-api/define-config.ts';
 import { type DefinedStore, type DefinedSystem, isDefinedSystem } from '../store-api/defined-store.ts';
-import { isolated } from '../store-api/isolation.ts';
+import { isolated } from '../environments/client-isolation.ts';
 import { chooseOrigin } from '../store-api/origin.ts';
 import { type ClientSource, defineBuiltInStore, defineClientStore, findClient, selectClient } from './client-store.ts';
 import { locateProgram } from './node-program-file.ts';

@@ -4,7 +4,7 @@ import { type HostSettings, serveClients } from '../environments/simulation/serv
 import type { StoreSystem, System } from '../protocol/system.ts';
 import { createStore } from '../store-api/create-store.ts';
 import type { DefinedStore } from '../store-api/defined-store.ts';
-import { onUnownedError } from '../store-api/isolation.ts';
+import { onUnownedError } from '../environments/client-isolation.ts';
 
 async function loadSystems({ source }: HostSettings): Promise<{ readonly [name: string]: System | DefinedStore }> {
   // Import lazily, so that this process starts fast, and a password is drawn only after `serveClients` has set the seed.

@@ -5,11 +5,11 @@
  * arguments; 255 the harness itself failed.
  */
 import { isWindows, platformNote } from '../campaigns/installation.ts';
-import { Interruption, messageOf } from '../core/errors.ts';
+import { BlockedError, Interruption, messageOf } from '../core/errors.ts';
 import { mapStackToSources } from '../environments/source-positions.ts';
 import type { Terminal } from '../frontend/terminal.ts';
 import { describeUserError, toUserError } from '../frontend/user-error.ts';
-import { onUnownedError } from '../store-api/isolation.ts';
+import { onUnownedError } from '../environments/client-isolation.ts';
 
 export const exitCodes = { interrupted: 2, badArguments: 254, failed: 255 } as const;
 
@@ -40,7 +40,10 @@ export async function reportErrors(
  * janitor process cleans up any nodes that are still running.
  */
 export function reportUncaughtErrors(argv: readonly string[], screen: Terminal): void {
-  onUnownedError((error) => process.exit(reportError(error, screen, isVerbose(argv))));
+  onUnownedError((error) => {
+    if (error instanceof BlockedError && argv.includes('--json')) screen.print(formatErrorJson(error));
+    process.exit(reportError(error, screen, isVerbose(argv)));
+  });
 }
 
 export const isVerbose = (argv: readonly string[]): boolean =>

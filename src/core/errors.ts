@@ -78,5 +78,8 @@ export const clauseOf = (thrown: unknown): string => messageOf(thrown).replace(/
 /** A node program or a simulated server failed before it had completed its setup. */
 export class StartupError extends UsageError {}
 
-/** A run has no verdict, because harness has kept it from reaching a server or a file outside the run. */
+/**
+ * A run has no verdict, because harness has kept it from reaching a server or a file outside the run, or because its
+ * client has blocked the event loop. Another environment would not help, so a search ends at once.
+ */
 export class BlockedError extends UsageError {}

@@ -143,6 +143,8 @@ export interface Deployment {
   readonly timing?: StoreTiming | undefined;
   /** Number of concurrent clients. The environment checks that it can open enough connections for them. */
   readonly clients?: number;
+  /** How long the clients of a simulated store may block, in virtual time; see `stores/blocking-client.ts`. */
+  readonly maxClientBlockMs?: number;
   /**
    * Whether the run injects partitions or packet faults. If not, some environments skip the setup that these faults
    * need.

@@ -4,19 +4,24 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HistoryEvent } from 'knossos-ts';
 import type { Choices } from '../core/choices.ts';
+import { traitsOf } from '../core/environment-traits.ts';
 import { InterruptedStart, ignoreErrors, messageOf } from '../core/errors.ts';
 import { inResultsFolder } from '../core/machine-error.ts';
+import { inMilliseconds } from '../core/time.ts';
 import { waitingFor } from '../core/waits.ts';
 import type { BlockedAttempt } from '../core/observed/blocked.ts';
 import { BlockedAttempts } from '../environments/blocked-attempts.ts';
 import type { Cluster, Deployment, Environment } from '../environments/environment.ts';
 import { crashOf, isMessageFault, isThreadStall } from '../environments/faults.ts';
+import { watchClients } from '../environments/real/client-watch.ts';
+import { blockLimitsMs } from '../environments/stores/blocking-client.ts';
 import { setAssertionsEnabled } from '../protocol/assertion.ts';
 import { StoreTiming } from '../protocol/store-timing.ts';
 import { siteAliasesFor } from '../stored/site-ids/site-aliases.ts';
 import { BlockedStart, addBlocked, listRelevant } from './confinement.ts';
 import { drive } from './drive/driver.ts';
 import { type Progress, describeProgress } from './drive/progress.ts';
+import type { DriveOptions } from './drive/run-state.ts';
 import { saveStacks } from './explain/stacks/run-stacks.ts';
 import { asMeasured } from './facts/measured-timing.ts';
 import type { FinishedRun } from './finish.ts';
@@ -24,6 +29,7 @@ import { limitHeapGrowth } from './gc.ts';
 import type { Recording } from './facts/recording.ts';
 import { optionsWithByzantine } from './plan/byzantine.ts';
 import { boundedClocks } from './plan/clocks.ts';
+import { loadOf } from './plan/load.ts';
 import { type Test, assumesNoFalseSuspicion, hasShortFaults, simulationSeed } from './plan/plan.ts';
 import { listFaults, listStartFaults } from './plan/scheduled-faults.ts';
 import { givenTiming } from './plan/timing.ts';
@@ -37,6 +43,24 @@ import { ScriptedChoices } from './script/scripted-choices.ts';
 import type { RunSettings } from './settings.ts';
 import { learnSecrets } from './setup/learn-secrets.ts';
 
+/** Returns how long a store's client may block during the run. The store keeps at least half of each deadline. */
+function limitClientBlocks(test: Test): number {
+  const { attemptTimeout, stallTime, convergenceTime } = test.plan;
+  // A timeout that follows the measured latency only makes the outcome of a call unknown.
+  const deadlines = [loadOf(test).timeouts && attemptTimeout, stallTime, convergenceTime];
+  const halves = deadlines.flatMap((deadline) => (deadline === undefined ? [] : inMilliseconds(deadline) / 2));
+  return Math.max(blockLimitsMs.min, Math.min(blockLimitsMs.run, ...halves));
+}
+
+/** A simulated store has its clients in another process, which the simulation watches. */
+const watchOwnClients = ({ system }: Test, { name }: Environment, limitMs: number): Disposable | null =>
+  system.kind === 'store' && !traitsOf(name).hasVirtualTime ? watchClients(limitMs) : null;
+
+async function driveWatched(environment: Environment, options: DriveOptions): Promise<void> {
+  using _ = watchOwnClients(options.test, environment, limitClientBlocks(options.test));
+  await drive(options);
+}
+
 function toDeployment(planned: Test, directory: string | null, choices: Choices | undefined): Deployment {
   const { plan, system, bug } = planned;
   return {
@@ -48,6 +72,7 @@ function toDeployment(planned: Test, directory: string | null, choices: Choices 
     seed: simulationSeed(plan),
     timing: system.kind === 'store' ? new StoreTiming(givenTiming(planned)) : undefined,
     clients: plan.concurrency,
+    maxClientBlockMs: limitClientBlocks(planned),
     hasPartitions: planned.selections.some(({ nemesis }) =>
       nemesis.needs.some((kind) => kind === 'partition' || kind === 'packets'),
     ),
@@ -116,6 +141,7 @@ export async function recordHere(
   files?: RecordFiles,
 ): Promise<Recorded> {
   learnSecrets(settings.test);
+  using _ = watchOwnClients(settings.test, settings.environment, blockLimitsMs.start);
   const attempts = isConfined ? new BlockedAttempts() : undefined;
   const { system } = settings.test;
   const listBlocked = () => listRelevant(attempts?.list() ?? [], system);
@@ -142,8 +168,7 @@ async function deployAndDrive(
   blocked: BlockedAttempts | undefined,
   files: RecordFiles | undefined,
 ): Promise<Omit<Recorded, 'blocked'>> {
-  const folder = files?.folder ?? null;
-  const log = files?.log ?? silentLog;
+  const { folder = null, log = silentLog } = files ?? {};
   const { test: planned, completed, environment, resultsFolder, recorder, signal, onProgramLine } = settings;
   const { plan } = planned;
   const startTime = performance.now();
@@ -168,7 +193,7 @@ async function deployAndDrive(
     const test = (await completed?.()) ?? planned;
     log.write(`${plan.nodes.length} ${plan.nodes.length === 1 ? 'node is' : 'nodes are'} up`);
     const blockedStart = new BlockedStart();
-    await drive({
+    await driveWatched(environment, {
       test,
       cluster,
       journal,

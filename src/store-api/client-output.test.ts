@@ -1,7 +1,7 @@
 import { setImmediate as tick } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { ClientOutput } from './client-output.ts';
-import { isolated } from './isolation.ts';
+import { isolated } from '../environments/client-isolation.ts';
 
 test("the terminal gets the first lines of a client's output and all of harness's, and the log gets the client's", async () => {
   let shown = '';

@@ -6,7 +6,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { maskValues } from '../core/published-secrets.ts';
 import { redact } from '../core/secrets.ts';
-import { isIsolated } from './isolation.ts';
+import { isIsolated } from '../environments/client-isolation.ts';
 
 /** The terminal's limit applies to all runs of a thread together, and the log's limit to each run. */
 const limits = { shownLines: 12, loggedCharacters: 2 ** 20 };

@@ -13,7 +13,7 @@ import type { KeysPut, WatchRequest } from '../protocol/watches.ts';
 import { type RequestBody, type ResponseBody, errorBody } from '../protocol/wire.ts';
 import type { ConnectionScope } from './address-translation.ts';
 import { type CommandConnection, type CommandDefinition, callCommandHook } from './commands/command-calls.ts';
-import { isolated } from './isolation.ts';
+import { isolated } from '../environments/client-isolation.ts';
 import { rejectIfOutOfFiles } from './open-files.ts';
 import { type OwnFunctions, callOwnFunction, listOwnFunctions } from './own-functions.ts';
 import { pad, unpad } from './padding.ts';

@@ -42,6 +42,8 @@ const containerEngine = 'src/environments/container-engine';
 const janitor = 'src/environments/janitor';
 const unpackedImages = 'src/environments/unpacked-images';
 const control = 'src/environments/control';
+/** The watch on a store's client that blocks its thread, and the limits that it enforces. */
+const clientWatch = [`${real}/client-watch.ts`, `${stores}/blocking-client.ts`];
 const schedule = 'src/run/schedule';
 const engine = ['src/core', 'src/protocol', 'src/generators', 'src/nemesis', schedule, 'src/report', 'knossos-ts'];
 /** The upgrades of files that have an earlier format. */
@@ -79,6 +81,7 @@ const belowCampaigns = [
   'src/run',
   'src/environments',
   ...implementations,
+  ...clientWatch,
   containerEngine,
   unpackedImages,
   supervisor,
@@ -169,6 +172,7 @@ export const layers: readonly Layer[] = [
     allowed: [
       ...engine,
       ...interfaces,
+      ...clientWatch,
       'src/environments/blocked-attempts.ts',
       'src/environments/read-exit.ts',
       'src/environments/quoted-exit.ts',
@@ -254,6 +258,7 @@ export const layers: readonly Layer[] = [
       'src/nemesis',
       'src/report',
       'src/environments/lines.ts',
+      'src/environments/client-isolation.ts',
       'knossos-ts',
     ],
     external: true,

@@ -26,7 +26,7 @@ import { createTerminal } from '../../frontend/terminal.ts';
 import { describeUserError, toUserError } from '../../frontend/user-error.ts';
 import { quote } from '../../run/plan/command.ts';
 import { toLocalPath } from '../../run/results/stored-plan.ts';
-import { onUnownedError } from '../../store-api/isolation.ts';
+import { onUnownedError } from '../../environments/client-isolation.ts';
 import { type CallReply, type CallRequest, insideCall } from '../call-thread.ts';
 import { checkOptions, spellOptions } from './call-options.ts';
 

@@ -6,7 +6,7 @@ import { invariant } from '../../core/errors.ts';
 import { local } from '../../environments/local/local.ts';
 import { type Instruction, toFailure } from '../../run/confined-messages.ts';
 import { serveRecord } from '../../run/confined-recorder.ts';
-import { onUnownedError } from '../../store-api/isolation.ts';
+import { onUnownedError } from '../../environments/client-isolation.ts';
 import { nodeProgram } from '../environments.ts';
 import { loadCatalogue } from './serve-jobs.ts';
 

@@ -5,13 +5,14 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getEachMessage, sendMessage } from 'execa';
+import { BlockedError } from '../../core/errors.ts';
 import { enclosed } from '../../environments/local/isolated/enclosed.ts';
 import type { StoreImages } from '../../environments/simulation/server/container/store-images.ts';
 import { cpuSecondsWithChildren, othersCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
 import type { Screening, WorkloadPlan } from '../../generators/workload.ts';
 import { type Test, requiredNemesisNames } from '../../run/plan/plan.ts';
 import { run } from '../../run/run.ts';
-import { onUnownedError } from '../../store-api/isolation.ts';
+import { onUnownedError } from '../../environments/client-isolation.ts';
 import { simulated } from '../environments.ts';
 import { planTest } from '../run-test.ts';
 import { seedResult } from '../seed-result.ts';
@@ -78,7 +79,12 @@ async function runSeed(job: IsolatedSeed, send: Send): Promise<IsolatedRun> {
   };
 }
 
+/** The functions that answer the jobs in progress. */
+const pending = new Set<Send>();
+
 onUnownedError((error) => {
+  if (error instanceof BlockedError)
+    for (const send of pending) send({ ok: false, kind: 'blocked', error: error.message });
   console.error(error);
   process.exit(1);
 });
@@ -86,11 +92,11 @@ onUnownedError((error) => {
 // The parent closes the IPC channel to stop this process. Exit at once, so that nothing is sent on the closed channel.
 process.on('disconnect', () => process.exit(0));
 
-// Send heartbeats. If they stop, the parent kills this process, because a blocked event loop stalls all runs in it.
-setInterval(() => void sendMessage('alive'), 1000);
-
 for await (const message of getEachMessage()) {
   const { id, job } = message as { id: number; job: IsolatedJob };
   const send: Send = (body) => void sendMessage({ id, body });
-  void answerJob<unknown>(() => ('trial' in job ? runTrial(job.trial, job.images) : runSeed(job, send))).then(send);
+  pending.add(send);
+  void answerJob<unknown>(() => ('trial' in job ? runTrial(job.trial, job.images) : runSeed(job, send)))
+    .then(send)
+    .finally(() => pending.delete(send));
 }

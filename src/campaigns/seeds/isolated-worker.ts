@@ -35,32 +35,10 @@ const spawn = (hasContainers: boolean, maxCores: number | undefined) =>
 
 const exitTimeoutMs = 1000;
 
-/**
- * The timeout for the child's heartbeat. It sends one every second, unless a store's generator or client blocks its
- * event loop.
- */
-const maxSilentSeconds = 20;
-
-/**
- * Kills the child if its heartbeats stop. This counts timer ticks and not elapsed time, so that suspending the machine
- * does not trigger it.
- */
-async function killIfSilent(child: ReturnType<typeof spawn>, onSilence: () => void): Promise<void> {
-  let silentSeconds = 0;
-  using _ = setInterval(() => {
-    if (++silentSeconds < maxSilentSeconds) return;
-    onSilence();
-    child.kill('SIGKILL');
-  }, 1000).unref();
-  child.nodeChildProcess.on('message', () => (silentSeconds = 0));
-  await child;
-}
-
 export class IsolatedWorker {
   /** The CPU time of the worker and its servers, up to the end of its latest seed. */
   supervisedSeconds = 0;
   readonly #maxCores: number | undefined;
-  readonly #silent = new WeakSet<object>();
   #jobs = 0;
   /** Started by the first job. */
   #process: ReturnType<typeof spawn> | undefined;
@@ -116,19 +94,13 @@ export class IsolatedWorker {
     if (failed) removeFolder(to);
   }
 
-  #start(images: StoreImages): ReturnType<typeof spawn> {
-    const child = spawn(images.size > 0, this.#maxCores);
-    void killIfSilent(child, () => this.#silent.add(child));
-    return child;
-  }
-
   async #send<Value>(
     job: IsolatedJob,
     images: StoreImages,
     name: string,
     onProgress?: (progress: SeedProgress) => void,
   ): Promise<Value> {
-    const child = (this.#process ??= this.#start(images));
+    const child = (this.#process ??= spawn(images.size > 0, this.#maxCores));
     const id = this.#jobs++;
     const filter = (received: unknown): boolean => {
       const { id: own, body } = received as { id: number; body: WorkerMessage<Value> };
@@ -139,9 +111,7 @@ export class IsolatedWorker {
     const [reply] = await Promise.all([child.getOneMessage({ filter }), sent]).catch(async (cause: unknown) => {
       if (this.#process === child) this.#process = undefined;
       const { stderr } = await child;
-      const reason = this.#silent.has(child)
-        ? `the store's client or generator did not return within ${maxSilentSeconds} s`
-        : stderr.slice(-400) || 'no message';
+      const reason = stderr.slice(-400) || 'no message';
       throw new UnsupportedError(`The isolated processes have ended: ${reason}`, { cause });
     });
     const { body: answer } = reply as { body: WorkerReply<Value> };

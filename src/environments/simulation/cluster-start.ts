@@ -34,12 +34,13 @@ export async function startServers(
   servers: Servers,
   signal: AbortSignal,
 ): Promise<StoreFacts | null> {
-  const state = { isSettled: false };
+  const state = { isSettled: false, isStarted: false };
   const started = servers.start(signal);
   const settle = (): void => void (state.isSettled = true);
-  started.then(settle, settle);
+  started.then(() => void (state.isStarted = true)).then(settle, settle);
   await new Promise((resume) => setImmediate(resume));
   await nodes.runUntil(() => state.isSettled || nodes.failure !== undefined || signal.aborted);
+  if (!state.isStarted && !signal.aborted) servers.requireUnblockedClients();
   requireRunning(nodes, signal);
   return await started.catch((error: unknown) => judgeFailedStart(nodes, error));
 }

@@ -96,7 +96,11 @@ export class SimulatedCluster implements Cluster, Diagnostics, Simulation {
     start(() => {
       state.finished = true;
     });
-    await this.#nodes.runUntil(() => state.finished && this.#nodes.servers?.isLooping !== true);
+    const { servers } = this.#nodes;
+    // A blocked client also makes the start of a node throw, because its process builds the node's command.
+    await this.#nodes
+      .runUntil(() => state.finished && servers?.isLooping !== true)
+      .finally(() => servers?.requireUnblockedClients());
     this.#nodes.programs?.finishAssertions();
   }
 

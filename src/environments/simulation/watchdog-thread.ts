@@ -5,31 +5,10 @@
  */
 import { Session } from 'node:inspector';
 import { workerData } from 'node:worker_threads';
+import { inspectThread } from '../os/inspect-thread.ts';
 import type { WatchdogSettings } from './watchdog.ts';
 
 const { flags, tickMs, threadId, check } = workerData as WatchdogSettings;
-
-type Send = (method: string, params?: object) => Promise<unknown>;
-
-/** The inspector connects only to the main thread, which relays messages to other threads. */
-async function attach(session: Session): Promise<Send> {
-  session.connectToMainThread();
-  if (threadId === 0)
-    return (method, params) => new Promise((resolve) => session.post(method, params, (_, result) => resolve(result)));
-  const sessionId = await new Promise<string>((resolve) => {
-    session.on('NodeWorker.attachedToWorker', ({ params }) => {
-      if (params.workerInfo.title.startsWith(`[worker ${threadId}]`)) resolve(params.sessionId);
-    });
-    session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
-  });
-  return (method, params) =>
-    new Promise((resolve) => {
-      session.once('NodeWorker.receivedMessageFromWorker', ({ params: { message } }) =>
-        resolve((JSON.parse(message) as { readonly result?: unknown }).result),
-      );
-      session.post('NodeWorker.sendMessageToWorker', { sessionId, message: JSON.stringify({ id: 1, method, params }) });
-    });
-}
 
 /** Waits for the next tick. Returns true if a task is running and has not cleared the flag since the previous tick. */
 async function isStuckAfterTick(): Promise<boolean> {
@@ -41,7 +20,7 @@ async function examine(): Promise<void> {
   const session = new Session();
   // Keep this thread alive with a timer, because waiting for the inspector's reply does not.
   const keepAlive = setInterval(() => {}, 60_000);
-  const send = await attach(session);
+  const send = await inspectThread(session, threadId);
   do {
     const reply = (await send('Runtime.evaluate', { expression: check })) as
       | { result?: { value?: unknown } }

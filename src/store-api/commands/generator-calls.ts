@@ -8,6 +8,7 @@ import type { RaceSyntax } from '../../core/race.ts';
 import type { Json } from '../../core/json.ts';
 import { type Random, seeded } from '../../core/random.ts';
 import type { CommandSyntax } from '../../core/store-commands.ts';
+import { isolated, raiseUnowned } from '../../environments/client-isolation.ts';
 import { requireSpareFiles } from '../open-files.ts';
 
 /** The timeout of one call. Generating a command takes microseconds, and Ctrl-C has no effect until the call has ended. */
@@ -28,17 +29,20 @@ const spareFiles = 12;
 /** A generator without a timeout checks the open files only once in this many draws, to stay cheap. */
 const drawsPerCheck = 16;
 
-/** Returns the same generator without a time limit. It still ends a run whose client has used up the open files. */
+/**
+ * Returns the same generator without the cost of a time limit for each call. It runs as a part of the client, so an
+ * endless loop in it still ends the run. So does a client that has used up the open files.
+ */
 export const watchOpenFiles =
   <Inputs extends unknown[], Result>(syntax: {
     generator(random: Random, description: Json): (...inputs: Inputs) => Result;
   }) =>
   (random: Random, description: Json): ((...inputs: Inputs) => Result) => {
-    const draw = syntax.generator(random, description);
+    const draw = isolated(raiseUnowned, () => syntax.generator(random, description));
     let draws = 0;
     return (...inputs) => {
       if (++draws % drawsPerCheck === 0) requireSpareFiles(spareFiles);
-      return draw(...inputs);
+      return isolated(raiseUnowned, () => draw(...inputs));
     };
   };
 

@@ -16,6 +16,7 @@ import type { Address } from '../../os/address.ts';
 import { realClock } from '../../os/clock.ts';
 import type { ClientConnection, Deployment } from '../../environment.ts';
 import { compiledModules } from '../../../core/compiled-modules.ts';
+import { isControlClient } from '../../stores/control.ts';
 import { RealWorld } from '../../stores/real-world.ts';
 import { storeChannels } from '../../stores/store-channel.ts';
 import { locateNodes } from '../../stores/store-start.ts';
@@ -59,12 +60,15 @@ export type HostRequest =
       readonly node: NodeId;
       readonly body: RequestBody;
     }
-  | { readonly kind: 'close'; readonly client: ClientId };
+  | { readonly kind: 'close'; readonly client: ClientId }
+  | { readonly kind: 'measure' };
 
-/** The response to `load` or `launch`. */
+/** The response to `load`, `launch` or `measure`. */
 export type HostAnswer =
   | { readonly kind: 'loaded' }
   | { readonly kind: 'launched'; readonly launch: NodeLaunch }
+  /** The longest time for which the clients have blocked the event loop, since the first call of the workload if any. */
+  | { readonly kind: 'measured'; readonly blockedMs: number }
   | { readonly kind: 'failed'; readonly error: string };
 
 export type HostOutcome = { readonly client: ClientId; readonly attempt: number } & (
@@ -125,6 +129,10 @@ class ClientHost {
   readonly #connections = new Map<ClientId, ClientConnection>();
   readonly #folders = new Map<NodeId, string>();
   #operations: readonly string[];
+  #hasWorkload = false;
+  #utilization = performance.eventLoopUtilization();
+  /** The blocked time less the idle time since, and the maximum of that. */
+  #blockedMs = { current: 0, max: 0 };
 
   constructor(system: StoreSystem, settings: HostSettings) {
     this.#system = system;
@@ -159,11 +167,26 @@ class ClientHost {
   }
 
   handle(request: Exclude<HostRequest, { kind: 'load' }>): void {
+    this.#measure();
+    if (request.kind === 'measure') return emit({ kind: 'measured', blockedMs: this.#blockedMs.max });
+    if (request.kind === 'request' && !this.#hasWorkload && !isControlClient(request.client)) {
+      this.#hasWorkload = true;
+      this.#blockedMs = { current: 0, max: 0 };
+    }
     if (request.kind === 'launch') return emit(this.#launch(request));
     if (request.kind === 'request')
       return this.#connection(request.client).request(request.attempt, request.node, request.body);
     this.#connections.get(request.client)?.close();
     this.#connections.delete(request.client);
+  }
+
+  /** Computing takes no virtual time, so the event loop is active only while a client sleeps or waits for a program. */
+  #measure(): void {
+    const previous = this.#utilization;
+    this.#utilization = performance.eventLoopUtilization();
+    const { active, idle } = performance.eventLoopUtilization(this.#utilization, previous);
+    const { current, max } = this.#blockedMs;
+    this.#blockedMs = { current: Math.max(0, current + active - idle), max: Math.max(max, current + active) };
   }
 
   #launch({ node: self, life, folder: directory = nodeFolder, joined, upgradeFrom }: LaunchRequest): HostAnswer {

@@ -29,6 +29,7 @@ import { Streams } from './streams.ts';
 import type { NodeState } from '../runtime/node.ts';
 import type { StoreFacts, World } from '../../environment.ts';
 import { type Done, type Result, failure, success } from '../../faults.ts';
+import { blockLimitsMs } from '../../stores/blocking-client.ts';
 import { Control } from '../../stores/control.ts';
 import { CrashLoops } from '../../stores/crash-loops.ts';
 import { RestartHook } from '../../stores/restart-hook.ts';
@@ -282,6 +283,11 @@ export class Servers {
   /** Whether a service keeps exiting, and may still recover. */
   get isLooping(): boolean {
     return this.#project?.isLooping === true;
+  }
+
+  /** See `StoreClients.requireUnblocked`. */
+  requireUnblockedClients(): void {
+    this.#clients.requireUnblocked(this.#hasStarted ? this.#options.deployment.maxClientBlockMs : blockLimitsMs.start);
   }
 
   /** Must be called after all nodes are down. */

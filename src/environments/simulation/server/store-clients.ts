@@ -7,7 +7,16 @@
 import type { Observation } from '../../../core/observed/observations.ts';
 import { StringDecoder } from 'node:string_decoder';
 import { UnsupportedError, UsageError } from '../../../core/errors.ts';
-import { type Cancel, instant, nanoseconds, seconds } from '../../../core/time.ts';
+import {
+  type Cancel,
+  type Duration,
+  type Instant,
+  inMilliseconds,
+  instant,
+  since,
+  nanoseconds,
+  seconds,
+} from '../../../core/time.ts';
 import type { NodeLaunch } from '../../../protocol/store-node.ts';
 import { type ClientId, encodeFrame, withField } from '../../../protocol/wire.ts';
 import { quoteErrors } from '../../program-error.ts';
@@ -22,6 +31,7 @@ import type { Timeline } from '../runtime/timeline.ts';
 import type { ClientConnection, ClientReceiver } from '../../environment.ts';
 import { bundledPath } from '../../os/compiled-path.ts';
 import { compiledModules } from '../../../core/compiled-modules.ts';
+import { blockLimitsMs, blockingError } from '../../stores/blocking-client.ts';
 import { isControlClient } from '../../stores/control.ts';
 import {
   type HostAnswer,
@@ -68,6 +78,9 @@ const nodeFlags = [
 /** The timeout for loading or calling the store's definition, measured on the client process's own clock. */
 const maxAnswerTime = seconds(60);
 
+/** The time within which the client process answers a request that runs no code of the definition, unless it is blocked. */
+const maxIdleAnswerTime = seconds(1);
+
 const isProxyVariable = (name: string): boolean => /_proxy$/i.test(name);
 
 interface Caller {
@@ -90,6 +103,10 @@ export class StoreClients {
   #mistake: UsageError | null = null;
   /** Why the process has ended, or null while it runs. */
   #failure: string | null = null;
+  /** Whether the supervisor has stopped the process, because it computed without end. */
+  #hasSpun = false;
+  /** When the process last sent a message. */
+  #heardAt: Instant = instant(0);
   /** The process's monotonic time at time 0 of the timeline. */
   #origin = 0;
   /** The time of the next step, on the process's monotonic clock. */
@@ -124,7 +141,7 @@ export class StoreClients {
   load(settings: Omit<HostSettings, 'seed' | 'directory' | 'variables' | 'modules'>): void {
     const variables = Object.fromEntries(Object.entries(process.env).filter(([name]) => !isProxyVariable(name)));
     const modules = [...compiledModules];
-    this.#ask({
+    this.#require({
       kind: 'load',
       settings: { ...settings, seed: this.#options.seed, directory: process.cwd(), variables, modules },
     });
@@ -134,7 +151,7 @@ export class StoreClients {
 
   /** Returns the command of an incarnation. */
   launch(request: LaunchRequest): NodeLaunch {
-    return (this.#ask({ kind: 'launch', ...request }) as HostAnswer & { kind: 'launched' }).launch;
+    return (this.#require({ kind: 'launch', ...request }) as HostAnswer & { kind: 'launched' }).launch;
   }
 
   connect(client: ClientId, receiver: ClientReceiver): ClientConnection {
@@ -161,6 +178,18 @@ export class StoreClients {
     };
   }
 
+  /**
+   * Must be called only when the run or its start has ended, because it lets the process run.
+   * @throws BlockedError if the clients have blocked their event loop for `limitMs` of virtual time.
+   */
+  requireUnblocked(limitMs: number = blockLimitsMs.run): void {
+    if (this.#failure !== null && !this.#hasSpun) return;
+    const silentMs = inMilliseconds(since(this.#heardAt, this.#options.timeline.now()));
+    const answer = this.#ask({ kind: 'measure' }, maxIdleAnswerTime);
+    if (this.#hasSpun || (answer?.kind === 'measured' ? answer.blockedMs : silentMs) >= limitMs)
+      throw blockingError(limitMs);
+  }
+
   stop(): void {
     this.#supervisor.stop();
   }
@@ -169,8 +198,8 @@ export class StoreClients {
    * Sends a request, and runs the process until it answers. If the answer takes virtual time, the process's clock gets
    * ahead of the timeline.
    */
-  #ask(request: HostRequest): HostAnswer {
-    const deadline = this.#origin + maxAnswerTime;
+  #ask(request: HostRequest, within: Duration): HostAnswer | null {
+    const deadline = this.#origin + within;
     this.#answer = null;
     this.#write(request);
     this.#step();
@@ -178,7 +207,11 @@ export class StoreClients {
       this.#origin = Math.max(this.#origin, this.#next - this.#options.timeline.now());
       this.#step();
     }
-    const answer = this.#answer as HostAnswer | null;
+    return this.#answer;
+  }
+
+  #require(request: HostRequest): HostAnswer {
+    const answer = this.#ask(request, maxAnswerTime);
     if (answer?.kind === 'failed') throw new UsageError(answer.error);
     if (answer !== null) return answer;
     throw new UnsupportedError(
@@ -215,6 +248,7 @@ export class StoreClients {
     }
     if (end === null) return this.#schedule();
     if (this.#failure === null) {
+      this.#hasSpun = end.kind === 'unsupported' && end.spins === true;
       this.#failure = explainClientEnd(end, this.#log.tail);
       this.#options.onFailure({ kind: 'environment-error', message: this.#failure });
     }
@@ -231,6 +265,7 @@ export class StoreClients {
   }
 
   #handle(message: HostMessage): void {
+    this.#heardAt = this.#options.timeline.now();
     if (message.kind === 'mistake') this.#mistake ??= new UsageError(message.error);
     else if (message.kind === 'operations') this.#options.onOperations(message.operations);
     else if ('client' in message) this.#options.timeline.after(nanoseconds(0), () => this.#deliver(message));

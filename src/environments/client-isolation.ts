@@ -1,14 +1,29 @@
 /**
- * Attributes uncaught errors to clients. Client libraries can throw outside of any call, for example from an unhandled
+ * Attributes running code and uncaught errors to clients. Client libraries can throw outside of any call, for example from an unhandled
  * `error` event or a timer callback. Such an error belongs to the client that started the asynchronous work, and must
  * not end the program.
  */
-import { AsyncLocalStorage } from 'node:async_hooks';
+import { type AsyncHook, AsyncLocalStorage, createHook } from 'node:async_hooks';
 
 const owners = new AsyncLocalStorage<(error: unknown) => void>();
 
+/** Shows `isIsolated()` to other threads, as 1 or 0. It follows callbacks only while `flagHook` is enabled. */
+export const isolatedFlag: Int32Array = new Int32Array(new SharedArrayBuffer(4));
+
+const updateFlag = (): void => void Atomics.store(isolatedFlag, 0, Number(isIsolated()));
+
+/** It slows down every promise, so enable it only while the flag is read. */
+export const flagHook: AsyncHook = createHook({ before: updateFlag });
+
 /** Runs third-party code. `owner` receives every uncaught error that the code causes, now or later. */
-export const isolated = <T>(owner: (error: unknown) => void, run: () => T): T => owners.run(owner, run);
+export function isolated<T>(owner: (error: unknown) => void, run: () => T): T {
+  Atomics.store(isolatedFlag, 0, 1);
+  try {
+    return owners.run(owner, run);
+  } finally {
+    updateFlag();
+  }
+}
 
 /** Whether the running code was started by third-party code that `isolated` has called. */
 export const isIsolated = (): boolean => owners.getStore() !== undefined;
@@ -31,3 +46,7 @@ export function onUnownedError(fail: (error: unknown) => void): void {
   process.on('uncaughtException', handle);
   process.on('unhandledRejection', handle);
 }
+
+/** Passes an error to the `fail` of `onUnownedError`, even if isolated code is running. */
+export const raiseUnowned = (error: unknown): void =>
+  void owners.exit(() => process.emit('uncaughtException', error as Error));
