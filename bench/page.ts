@@ -12,12 +12,12 @@ import { simulation } from '../src/environments/simulation/simulation.ts';
 import { defaultCheckLimits } from '../src/run/judge/models/model-reports.ts';
 import { expand } from '../src/run/plan/expand.ts';
 import type { FinishedRun } from '../src/run/finish.ts';
-import { run } from '../src/run/run.ts';
 import { nemeses } from '../nemeses/index.ts';
 import { page } from '../reports/html/page.ts';
 import { systems } from '../systems/index.ts';
 import { workloads } from '../workloads/index.ts';
 import { measure } from './figure.ts';
+import { runTrial } from '../src/campaigns/trial.ts';
 
 const visits = 5;
 const frames = 160;
@@ -31,7 +31,7 @@ async function longRun(): Promise<FinishedRun> {
   const request = { system: 'raft', nemesis: ['partition', 'kill'], seed: 1, ...load };
   const test = expand(request, { ...environment, reason: '' }, { systems, workloads, nemeses });
   const signal = new AbortController().signal;
-  return run({ test, environment, resultsFolder: null, version: '', program: '', limits: defaultCheckLimits, signal });
+  return runTrial({ test, environment, resultsFolder: null, version: '', program: '', limits: defaultCheckLimits, signal });
 }
 
 interface Opening {

@@ -5,11 +5,11 @@
 import { simulation } from '../src/environments/simulation/simulation.ts';
 import { expand } from '../src/run/plan/expand.ts';
 import { defaultCheckLimits } from '../src/run/judge/models/model-reports.ts';
-import { run } from '../src/run/run.ts';
 import { nemeses } from '../nemeses/index.ts';
 import { systems } from '../systems/index.ts';
 import { workloads } from '../workloads/index.ts';
 import { type Figure, measure } from './figure.ts';
+import { runTrial } from '../src/campaigns/trial.ts';
 
 const virtualSeconds = 60;
 const seeds = 5;
@@ -24,7 +24,7 @@ export async function realtimeFigure(): Promise<Figure> {
     const request = { system: 'raft', nemesis: ['partition', 'kill'], seed, ...load };
     const test = expand(request, choice, { systems, workloads, nemeses });
     const settings = { test, environment, resultsFolder: null, version: '', program: '', limits, signal };
-    const { report } = await run(settings);
+    const { report } = await runTrial(settings);
     if (report.outcome.exitCode !== 0) throw new Error(`Seed ${seed}: ${report.outcome.headline}`);
   };
   await runSeed(1000);

@@ -14,10 +14,10 @@ import { savingSettings } from '../../src/campaigns/run-test.ts';
 import { formatCount } from '../../src/core/format.ts';
 import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import type { FinishedRun } from '../../src/run/finish.ts';
-import { run } from '../../src/run/run.ts';
 import type { ProgramSystem } from '../../src/protocol/system.ts';
 import { totalCpuSeconds } from '../../src/environments/supervisor/supervised-cpu.ts';
 import { measure, perCpuSecond } from '../figure.ts';
+import { runTrial } from '../../src/campaigns/trial.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'harness-bench-'));
 const node = (...args: readonly string[]): ProgramSystem['command'] => ({
@@ -42,7 +42,7 @@ async function runTest(
   const signal = new AbortController().signal;
   const environment = await choice.open({ tryPackets: false, pull: 'never', progress: () => {}, signal });
   const test = expand({ ...request, system: 'node', seed: 1 }, choice, programCatalogue('node', command));
-  const finished = await run({ ...savingSettings({ store: folder }), test, environment, signal });
+  const finished = await runTrial({ ...savingSettings({ store: folder }), test, environment, signal });
   const { exitCode, headline, reasons } = finished.report.outcome;
   if (exitCode !== 0) throw new Error([headline, ...reasons].join('\n'));
   return finished;

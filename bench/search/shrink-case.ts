@@ -1,18 +1,17 @@
 /** The two halves of a shrinking measurement: shrinking a failure, and replaying the result on the correct system. */
 import type { Environment } from '../../src/environments/environment.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { defaultCheckLimits } from '../../src/run/judge/models/model-reports.ts';
 import { resolve } from '../../src/run/plan/expand.ts';
 import type { RunPlan, Test } from '../../src/run/plan/plan.ts';
-import { run } from '../../src/run/run.ts';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { findFailure } from '../../src/campaigns/trials/failure.ts';
 import { shrinkSimulation } from '../../src/campaigns/shrink/shrink-simulation.ts';
-import { type RunTrial, runTrial } from '../../src/campaigns/trials/trial.ts';
+import { type RunTrial, tryCandidate } from '../../src/campaigns/trials/candidate.ts';
+import { type Trial, runTrial } from '../../src/campaigns/trial.ts';
+import { findFailure } from '../../src/run/facts/failure-identity.ts';
 
 export interface ShrunkCase {
-  /** The kind of failure (see `Failure.kind`). */
+  /** `violation`, or the kind of the finding. */
   readonly failure: string;
   /** The plan of the shrunk run, or null if the run's script did not reproduce the failure. */
   readonly plan: RunPlan | null;
@@ -31,19 +30,11 @@ export function startCpuClock(): () => number {
 }
 
 /** Simulates a test without saving it. */
-export const simulate = (test: Test, environment: Environment = simulation()): ReturnType<typeof run> =>
-  run({
-    test,
-    environment,
-    resultsFolder: null,
-    version: '',
-    program: '',
-    limits: { ...defaultCheckLimits, workers: 0, onlyClaims: true },
-    signal: new AbortController().signal,
-  });
+export const simulate = (test: Test, environment: Environment = simulation()): Promise<Trial> =>
+  runTrial({ test, environment });
 
 const inProcess: RunTrial = (request) =>
-  runTrial(request, simulation(request.stormLimit === undefined ? {} : { stormLimit: request.stormLimit }), catalogue);
+  tryCandidate(request, simulation(request.stormLimit === undefined ? {} : { stormLimit: request.stormLimit }), catalogue);
 
 /** Shrinks a failed run on one core, within a budget of work. */
 export async function shrinkCase(test: Test, report: RunReport, work: number): Promise<ShrunkCase> {
@@ -58,7 +49,7 @@ export async function shrinkCase(test: Test, report: RunReport, work: number): P
     budget: { work, timeUsed: () => 0 },
   });
   const used = spent();
-  return { failure: failure.kind, plan, exitCode: plan && (await replayExitCode(plan)), cpuSeconds: used };
+  return { failure: failure.kind === 'finding' ? failure.finding : failure.kind, plan, exitCode: plan && (await replayExitCode(plan)), cpuSeconds: used };
 }
 
 export const replayExitCode = async (plan: RunPlan): Promise<number> =>

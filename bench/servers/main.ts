@@ -8,11 +8,11 @@ import { join } from 'node:path';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { simulated } from '../../src/campaigns/environments.ts';
 import { planTest, savingSettings } from '../../src/campaigns/run-test.ts';
-import { run } from '../../src/run/run.ts';
 import { totalCpuSeconds } from '../../src/environments/supervisor/supervised-cpu.ts';
 import { requireSupervisor } from '../../src/environments/supervisor/supervised-process.ts';
 import { stores } from '../../systems/stores/index.ts';
 import { measure } from '../figure.ts';
+import { runTrial } from '../../src/campaigns/trial.ts';
 
 const targetCpuSeconds = 8;
 const seeds = [1, 2, 3];
@@ -26,7 +26,7 @@ async function measureSeed(seed: number, store: string): Promise<number> {
   const { signal } = new AbortController();
   const before = await totalCpuSeconds();
   const { count, cpuSeconds: own } = await measure('etcd', 'operations', async () => {
-    const { report } = await run({ ...savingSettings({ store }), test, environment: chosen.environment, signal });
+    const { report } = await runTrial({ ...savingSettings({ store }), test, environment: chosen.environment, signal });
     const { exitCode, headline, reasons } = report.outcome;
     if (exitCode !== 0) throw new Error([headline, ...reasons].join('\n'));
     return report.counts.ok;

@@ -13,6 +13,7 @@ import { groupSuffix } from '../groups.ts';
 import { endedBefore, getIncidentFaults, incidentTime, isNeeded } from '../incidents.ts';
 import { getReasons, getVerdict } from '../verdict.ts';
 import { faultName, serviceNamer } from '../wording.ts';
+import { distinctSymptoms } from '../../src/report/failure-symptom.ts';
 
 /**
  * Returns the exit code of a row. With a planted bug, the row tests whether the harness finds that bug, so a passing
@@ -43,7 +44,7 @@ export function summarizeRun(run: RunReport, folder: string | null = run.name): 
     sentence: sentence && serviceNamer(run)(sentence),
     ...(first?.cause === undefined ? {} : { cause: first.cause }),
     ...(run.caveats && { notes: run.caveats.map(describeCaveat) }),
-    ...(run.symptoms && { symptoms: run.symptoms }),
+    ...(outcome.exitCode === 1 && run.symptoms && { symptoms: distinctSymptoms(run.symptoms) }),
     failures: incidents.length,
     during: first === undefined ? null : describeCircumstances(first, run),
     folder,

@@ -26,7 +26,7 @@ const noKeys = { proven: 0, violated: 0, undecided: 0 };
 const command = 'harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42';
 
 const base: RunReport = {
-  schema: 2,
+  schema: 3,
   name: 'raft-register-partition+kill+pause/20261120T134502.123Z',
   startedAt: '2026-11-20T13:45:02.123Z',
   versions: { harness: '0.1.0', node: '20.20.0' },

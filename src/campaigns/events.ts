@@ -15,13 +15,13 @@ import type { SeedResult } from './seed-result.ts';
 export interface RunningSeed {
   readonly seed: number;
   /** Undefined while the nodes start. */
-  progress?: Pick<Progress, 'phase' | 'active' | 'outage'>;
+  progress?: Pick<Progress, 'phase' | 'active' | 'outage' | 'pending'>;
 }
 
 export interface FinishedSeeds {
   seeds: number;
   failed: number;
-  /** The number of seeds that seem to have failed or hung. harness has yet to confirm this by running them again. */
+  /** The number of seeds that wait for a control run, which decides whether they have failed or hung. */
   suspected: number;
   /** The number of client operations. Excludes the workloads `commands` and `races`, which report `comparisons`. */
   operations: number;

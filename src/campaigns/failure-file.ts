@@ -5,7 +5,7 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ignoreErrors } from '../core/errors.ts';
-import { type FailureSymptom, omitAlias } from '../report/failure-symptom.ts';
+import { type FailureSymptom, distinctSymptoms, omitAlias } from '../report/failure-symptom.ts';
 import type { Tested } from './known-verdict.ts';
 
 export const failureFile = 'failure.json';
@@ -17,8 +17,9 @@ export interface SavedSymptoms {
 
 /** An error is ignored, because a folder that cannot be written is reported when the run itself is saved. */
 export function writeFailureFile(folder: string | undefined, saved: SavedSymptoms): void {
+  const content = { ...saved, symptoms: distinctSymptoms(saved.symptoms) };
   if (folder !== undefined)
-    ignoreErrors(() => writeFileSync(join(folder, failureFile), `${JSON.stringify(saved, omitAlias, 2)}\n`));
+    ignoreErrors(() => writeFileSync(join(folder, failureFile), `${JSON.stringify(content, omitAlias, 2)}\n`));
 }
 
 /** Copies failure.json to the folder of a shrunk run, because the original run may be deleted first. */

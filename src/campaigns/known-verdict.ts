@@ -7,7 +7,7 @@ import { formatCount, pluralize } from '../core/format.ts';
 import type { FailureSymptom } from '../report/failure-symptom.ts';
 import { type KnownFailures, type LikeCount, nameEntries } from '../report/known-failures.ts';
 import type { RunOutcome, RunReport } from '../report/run-report.ts';
-import { type SeedResult, hasTestedOthers } from './seed-result.ts';
+import { type SeedResult, hasTestedOthers, isFailing } from './seed-result.ts';
 
 /**
  * The system, workload and options that a command tests, such as etcd with the workload `register`. A known failure
@@ -39,14 +39,17 @@ export interface Comparison {
   readonly compare: (symptoms: readonly FailureSymptom[], workload?: string) => Pick<SeedResult, 'like' | 'unlike'>;
 }
 
-/** Compares a failed run with the unfixed known failures, and adds `like` or `unlike` to its result. */
-export function withLikeness<Result extends Pick<SeedResult, 'symptoms' | 'workload' | 'like'>>(
+/**
+ * Compares a run with the unfixed known failures, and adds `like` or `unlike` to its result. An unexplained observation
+ * counts as a known failure only if that one is tolerated. Otherwise the result is unchanged.
+ */
+export function withLikeness<Result extends Pick<SeedResult, 'kind' | 'symptoms' | 'workload' | 'like' | 'unlike'>>(
   result: Result,
   comparison: Comparison | undefined,
 ): Result {
-  return result.symptoms === undefined
-    ? result
-    : { ...result, ...comparison?.compare(result.symptoms, result.workload) };
+  const compared = result.symptoms && comparison?.compare(result.symptoms, result.workload);
+  if (isFailing(result)) return { ...result, ...compared };
+  return compared?.like?.isTolerated === true ? { ...result, ...compared, kind: 'finding' } : result;
 }
 
 interface Alike extends Omit<KnownFailures, 'hasOthers'> {
@@ -96,10 +99,11 @@ export function withKnown(outcome: RunOutcome, { kind, untested, undecided = 0, 
 
 /** Returns the verdict of a command that made a single run. The run's failure may be tolerated if it is a known one. */
 export function judgeOnlyRun(
-  report: Pick<RunReport, 'outcome' | 'symptoms' | 'coverage' | 'models'>,
+  report: Pick<RunReport, 'outcome' | 'symptoms' | 'coverage' | 'models' | 'commandTally'>,
   comparison: Comparison | undefined,
 ): RunOutcome {
-  const { like, unlike } = (report.symptoms && comparison?.compare(report.symptoms)) ?? {};
+  const own: Parameters<typeof withLikeness>[0] = { kind: report.outcome.kind, symptoms: report.symptoms };
+  const { like, unlike } = withLikeness(own, comparison);
   if (like === undefined) return { ...report.outcome, unlike };
   const entries = [{ ...like, count: 1 }];
   const untested = Number(!hasTestedOthers(report));

@@ -308,6 +308,8 @@ export type ReplayOptions = PullOption &
     repeat: number;
     /** Turns the run's planted bug off. */
     bug: 'none';
+    /** Options that replace those of the saved run, such as the path of a fixed build. */
+    set: Settings;
     /** The file in which to save a simulated run as a script. */
     record: Path;
     /** When to keep the nodes' data files. */

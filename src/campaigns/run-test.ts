@@ -12,7 +12,6 @@ import { type PlanRequest, expand } from '../run/plan/expand.ts';
 import type { Test } from '../run/plan/plan.ts';
 import { identifyPlan, quote, repeatCommand } from '../run/plan/command.ts';
 import type { FinishedRun } from '../run/finish.ts';
-import { run } from '../run/run.ts';
 import type { RunSettings } from '../run/settings.ts';
 import type { ChosenEnvironment } from './environments.ts';
 import { type Observer, noteLogs } from './events.ts';
@@ -21,6 +20,7 @@ import { programName, harnessVersion } from './installation.ts';
 import type { Comparison } from './known-verdict.ts';
 import { defaultResultsFolder } from './options.ts';
 import { StatusFile } from './running-tests.ts';
+import { runTrial } from './trial.ts';
 
 /** Everything that is needed to run the seeds of one plan. */
 export interface Setup extends Pick<RunSettings, 'onProgramLine' | 'keepData' | 'folder'> {
@@ -82,7 +82,7 @@ export async function runTest(
     status.show(progress);
     onProgress(progress);
   };
-  const finished = await run({ ...settings, onProgress: show }).catch((error: unknown) =>
+  const finished = await runTrial({ ...settings, onProgress: show }).catch((error: unknown) =>
     noteLogs(setup.observer, error),
   );
   return saveSymptoms(setup, finished);
@@ -128,10 +128,3 @@ export const savingSettings = ({
   customResultsFolder: customResultsFolder({ store }),
   limits: defaultCheckLimits,
 });
-
-export const unsavedRun: Pick<RunSettings, 'resultsFolder' | 'version' | 'program' | 'limits'> = {
-  resultsFolder: null,
-  version: '',
-  program: '',
-  limits: { ...defaultCheckLimits, workers: 0, onlyClaims: true },
-};

@@ -11,8 +11,9 @@ import type { Figures } from '../report/run-summary.ts';
 import { mainPhaseStart, marksOf } from '../run/history/marks.ts';
 import type { FinishedRun } from '../run/finish.ts';
 import type { FaultEffect } from '../core/observed/fault-effects.ts';
-import { identifyInBuild } from '../run/facts/failure-identity.ts';
+import { toGroupKey } from '../run/facts/failure-identity.ts';
 import { finalReadsItem, memoryItem, scriptItem } from '../run/judge/coverage/coverage-item.ts';
+import { hasSeen, toObservation, weigh } from '../run/judge/evidence.ts';
 
 export interface SeedResult {
   readonly seed: number;
@@ -40,7 +41,7 @@ export interface SeedResult {
   /** Sorted by time. Absent if there are none. */
   readonly warnings?: readonly NodeWarning[];
   readonly symptoms?: RunReport['symptoms'];
-  /** A key that is equal for seeds with the same failure (see `identifyInBuild`). Set only if the seed failed. */
+  /** A key that is equal for seeds with the same failure (see `toGroupKey`). Set together with `symptoms`. */
   readonly identity?: string | undefined;
   /**
    * Identifies the disk call or connection that this run's fault targets, as in a sweep. A disk call is identified by
@@ -98,11 +99,14 @@ export interface SeedResult {
   readonly compared: boolean;
 }
 
-export const isFailing = ({ kind }: Pick<SeedResult, 'kind'>): boolean => kind === 'violated' || kind === 'finding';
+export const isFailing = ({ kind }: Pick<SeedResult, 'kind'>): boolean => weigh({ kind }) === 'failed';
 
 /** Whether the seed failed in a way that matches no known failure. A nondeterministic failure always counts as new. */
 export const isNewFailure = (result: SeedResult): boolean =>
   isFailing(result) && (result.like === undefined || result.isNondeterministic === true);
+
+/** Whether the seed has an unexplained observation, or has failed in a way that matches no known failure. */
+export const isNew = (result: SeedResult): boolean => (isFailing(result) ? isNewFailure(result) : hasSeen(result));
 
 /** Whether a limit on CPU time or memory ended the run. Its last step then varies, so traces cannot be compared. */
 export const isRunaway = ({ findings }: Pick<SeedResult, 'findings'>): boolean => findings.includes('runaway');
@@ -140,9 +144,12 @@ export const isRepeatedBy = (
       ? trace.events === rerun.trace?.events && kind === rerun.outcome.kind
       : trace?.hash === rerun.trace?.hash);
 
-/** Whether the seed produced a verdict on everything that a checker can decide. */
-export const isConclusive = ({ kind, undecidable, coverage }: SeedResult): boolean =>
-  kind === 'inconclusive' ? undecidable.length > 0 && coverage.every(({ met }) => met) : kind !== 'unknown';
+/**
+ * Whether the seed has tested enough to count toward the share that a passing search needs. A claim that no checker can
+ * decide does not count against it.
+ */
+export const isConclusive = (result: SeedResult): boolean =>
+  weigh(result) !== 'too-little' || (result.undecidable.length > 0 && result.coverage.every(({ met }) => met));
 
 /**
  * Turns an inconclusive result into a valid one if its only coverage gap is that some nemeses injected no fault. That
@@ -150,9 +157,9 @@ export const isConclusive = ({ kind, undecidable, coverage }: SeedResult): boole
  * nemesis.
  */
 export function ignoreUnusedNemeses(result: SeedResult): SeedResult {
-  const { kind, cause, coverage, nemeses, proven, refusedToStart } = result;
+  const { cause, coverage, nemeses, proven, refusedToStart } = result;
   const isOnlyGap =
-    kind === 'inconclusive' &&
+    weigh(result) === 'too-little' &&
     cause?.kind === 'coverage' &&
     refusedToStart === undefined &&
     coverage.every(({ name, met }) => met || name === 'faults happened');
@@ -179,6 +186,14 @@ export const undecidedResult = (seed: number, reason: string): SeedResult => ({
   findings: [],
   trace: null,
   compared: false,
+});
+
+/** Returns the result of a seed that the user interrupted while it was deciding `suspicion`, which is a noun phrase. */
+export const interruptedResult = (seed: number, suspicion: string): SeedResult => ({
+  ...undecidedResult(seed, `The search was interrupted before it could judge ${suspicion}.`),
+  symptoms: [toObservation('interrupted')],
+  // Each interrupted seed is named, because nothing shows that they have seen the same thing.
+  identity: `interrupted ${seed}`,
 });
 
 /** Condenses a finished run. `nemeses` lists the run's nemeses that inject faults. */
@@ -230,7 +245,7 @@ export function seedResult(
     ...(report.warnings === undefined ? {} : { warnings: report.warnings }),
     ...(report.symptoms && {
       symptoms: report.symptoms,
-      identity: identifyInBuild(report),
+      identity: toGroupKey(report.symptoms),
       workload: plan.workload,
       isUntested: !hasTestedOthers(report),
     }),
@@ -270,6 +285,15 @@ function findLostCommit({ warnings }: RunReport, history: FinishedRun['history']
  * Whether a failed run could have shown a second failure. That needs its final reads, and a verdict on every claim. A
  * crash or a stall often ends a run before those.
  */
-export const hasTestedOthers = ({ coverage, models }: Pick<RunReport, 'coverage' | 'models'>): boolean =>
-  coverage.some(({ name, met }) => met && (name === finalReadsItem || name === scriptItem)) &&
-  !models.some(({ judged, valid }) => judged && valid === 'unknown');
+export function hasTestedOthers({
+  coverage,
+  models,
+  commandTally: tally,
+}: Pick<RunReport, 'coverage' | 'models' | 'commandTally'>): boolean {
+  // A rare race leaves the claim undecided, although the run has gone on with its other races.
+  const hasGoneOn = tally?.unexplained?.kind === 'race' && tally.isShort !== true;
+  return (
+    coverage.some(({ name, met }) => met && (name === finalReadsItem || name === scriptItem)) &&
+    (hasGoneOn || !models.some(({ judged, valid }) => judged && valid === 'unknown'))
+  );
+}

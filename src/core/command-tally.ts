@@ -59,13 +59,8 @@ export interface CommandTally {
   /** The object in which the dumps differed, if that is how the run has failed. */
   readonly object?: string;
   /**
-   * The name of the violation, such as `data changed (list items)`, if the data changed in the same way on all replicas.
-   * Once a search has confirmed it, later runs continue past that violation to look for others.
-   */
-  readonly change?: string;
-  /**
-   * The objects affected by already confirmed violations (see `change`), if the run continued and then failed in another
-   * way.
+   * The objects affected by violations that earlier seeds have shown, if the run continued past those and then failed in
+   * another way.
    */
   readonly knownObjects?: readonly string[];
   readonly unanswered?: Unanswered;
@@ -73,13 +68,21 @@ export interface CommandTally {
   readonly isRace?: true;
   /** Set if the failure needs a fault while a command is in flight, which a step-by-step script cannot reproduce. */
   readonly needsTiming?: true;
-  /** Set if the run is inconclusive because a race repeatedly had a refusal or an error that no serial order gives. */
-  readonly hasRaceRefusal?: true;
+  /** Set if the run is inconclusive because it saw something that may be a failure. */
+  readonly unexplained?: Unexplained;
   /** Set if the workload stopped early because a node did not respond at all, not even with a refusal. */
   readonly hasSilentNode?: true;
-  /** Set if the run is inconclusive only because it had too few commands, or too few comparisons across a fault. */
+  /** Set if the run had too few commands, or too few comparisons across a fault, and no other gap. */
   readonly isShort?: true;
 }
+
+export type Unexplained =
+  /** A result that no serial order gives has recurred too rarely. `anomaly` is the name that the violation would have. */
+  | { readonly kind: 'race'; readonly anomaly: string }
+  /** A race had a refusal or an error that no serial order gives. `sessions` names the kinds of its commands. */
+  | { readonly kind: 'race-refusal'; readonly sessions: string }
+  /** A node has answered no request for its dump, although neither a fault nor a slow command explains that. */
+  | { readonly kind: 'silent-node' };
 
 const maxListed = 12;
 

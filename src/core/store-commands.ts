@@ -213,11 +213,14 @@ export type DumpRequest = {
   /** How long the nodes may take to give equal dumps. */
   readonly within: number;
   /**
-   * A shorter wait, for a quick search in which a second run confirms any failure. If every node has answered, and the
+   * A shorter wait, for the trials of shrinking, whose result a final run confirms. If every node has answered, and the
    * unexpected dumps have stayed the same for this long, they are reported without waiting for `within`.
    */
   readonly givesUpAfter?: number;
-  /** The already confirmed violations that the run continues past, by name, such as `data changed (list items)`. */
+  /**
+   * Set in a search on isolated processes. It names the violations that earlier seeds have shown, such as
+   * `data changed (list items)`. The run continues past them.
+   */
   readonly known?: readonly string[];
   readonly verifies?: true;
   /**

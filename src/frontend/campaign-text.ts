@@ -12,7 +12,7 @@ import {
   explanationRows,
 } from '../../reports/index.ts';
 import type { Exploration } from '../campaigns/explore/exploration.ts';
-import type { BatchReport } from '../campaigns/seeds/batch.ts';
+import { type BatchReport, describeUnexplained } from '../campaigns/seeds/batch.ts';
 import type { SavedSeed } from '../campaigns/seeds/save-run.ts';
 import { findMainWarning, groupFailures } from '../campaigns/seeds/failure-groups.ts';
 import { type SeedResult, isFailing, isNewFailure, isRepeatedBy } from '../campaigns/seed-result.ts';
@@ -24,6 +24,8 @@ import type { ShrunkSummary } from '../report/run-summary.ts';
 import type { FinishedRun } from '../run/finish.ts';
 import { withoutDrawnAdvice } from '../campaigns/explore/drawn-advice.ts';
 import { listReachRows } from './reach-text.ts';
+import type { UnexplainedCount } from '../campaigns/seeds/seed-totals.ts';
+import { hasSeen } from '../run/judge/evidence.ts';
 
 const maxReasons = 5;
 const maxSymptoms = 20;
@@ -146,8 +148,9 @@ export function formatDetails(details: ExplorationDetails): string {
       ...formatKeep(failure, keepCommandOf(details.saved.get(failure.seed))),
       ...(similar.length === 0 ? [] : [field('similar', formatSimilarSeeds(similar))]),
     ]),
+    ...exploration.unexplained.flatMap((one) => formatUnexplained(one, details)),
     ...(failures.length > 0 ? [] : [...details.saved]).flatMap(([seed, { path, details: lines }]) =>
-      lines === undefined ? [] : field(`seed ${seed}`, [...lines, `The logs and files are in ${path}`].join('\n')),
+      lines === undefined || exploration.unexplained.some(({ first }) => first === seed) ? [] : field(`seed ${seed}`, [...lines, `The logs and files are in ${path}`].join('\n')),
     ),
     ...(hidden > 0 ? ['', `${pluralize(hidden, 'more seed')} failed. Add --json to list all failures.`] : []),
     ...(failures.length === 0 ? [] : describeKnown(exploration.outcome.known)),
@@ -161,6 +164,22 @@ export function formatDetails(details: ExplorationDetails): string {
         : [`Ran ${seeds} in ${formatDuration(seconds * 1e9)}${outcomes}. Add --verbose for statistics.`]),
     ...(summary === '' ? [] : [summary]),
   ].join('\n');
+}
+
+/** Returns the links of an unexplained observation. Its reason is printed here too if the verdict is about a failure. */
+function formatUnexplained(observation: UnexplainedCount, details: ExplorationDetails): readonly string[] {
+  const { exploration, runCommand, keepCommand, fullCommand } = details;
+  const { first: seed } = observation;
+  const saved = details.saved.get(seed);
+  const reason = describeUnexplained(observation);
+  return [
+    ...(exploration.failures.length > 0 ? ['', `${statusMark({ exitCode: 2 })} ${reason}`] : []),
+    ...(exploration.failures.length === 0 && exploration.unexplained.length > 1 ? [`Seed ${seed}:`] : []),
+    ...(saved?.details?.length ? [field('output', saved.details.join('\n'))] : []),
+    ...(saved === undefined || saved.isUnfinished ? [field('repeat', fullCommand(seed))] : []),
+    ...(saved === undefined ? [] : formatLinks(saved.path, runCommand, saved.isUnfinished)),
+    ...(saved === undefined || saved.isUnfinished ? [] : formatKeep({}, keepCommand?.(saved.path))),
+  ];
 }
 
 function formatSimilarSeeds(similar: readonly SeedResult[]): string {
@@ -398,7 +417,7 @@ export const savedFailures = (
       if (!isFailing(result)) {
         // The verdict has already given one line for each kind of seed, so only the first undecided seed gets details.
         const isExplained = index === 0 && result.kind !== 'valid';
-        const details = isExplained ? [...listProblems(report), ...warnings] : [];
+        const details = isExplained ? [...listProblems(report).slice(hasSeen(result) ? 1 : 0), ...warnings] : [];
         return [[result.seed, { path: folder.path, cause: null, details }]];
       }
       if (!isNewFailure(result))

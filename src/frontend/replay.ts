@@ -8,10 +8,10 @@ import { isFailuresFolder } from '../campaigns/known-failures/entries.ts';
 import { findChangedBinaries, formatBinariesRow } from '../campaigns/replay/changed-binaries.ts';
 import { describeTargets, displayPath } from '../campaigns/saved-runs/real-runs.ts';
 import type { ReplayedRun } from '../campaigns/replay/replay-real.ts';
-import { type ReplayEvent, hasOneResult, replay } from '../campaigns/replay/replay.ts';
+import { type ReplayEvent, hasOneResult, replay, withOnlyRace } from '../campaigns/replay/replay.ts';
 import type { SavedRun } from '../campaigns/saved-runs/saved-run.ts';
 import { formatRunCommand } from '../campaigns/run-test.ts';
-import { type Failure, describeFailure } from '../campaigns/trials/failure.ts';
+import { describeFailure } from '../campaigns/trials/failure.ts';
 import { UsageError } from '../core/errors.ts';
 import { formatCount, pluralize } from '../core/format.ts';
 import { formatTime } from '../core/time-format.ts';
@@ -27,6 +27,7 @@ import { runResult } from './run-result.ts';
 import { showEvents } from './show-events.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 import type { Result } from './result.ts';
+import type { FailureSymptom } from '../report/failure-symptom.ts';
 
 export async function showReplay(options: ReplayArguments, terminal: Terminal, { path }: Invocation): Promise<Result> {
   if (path !== undefined && isFailuresFolder(path))
@@ -36,7 +37,7 @@ export async function showReplay(options: ReplayArguments, terminal: Terminal, {
     throw new UsageError(
       `${options.pastResults === undefined ? '--reporter' : '--past-results'} needs a folder with known failures, and ${path ?? 'the latest run'} is not one. harness keep adds a failure to such a folder.`,
     );
-  const saved = await openPlacedRun(path, options);
+  const saved = withOnlyRace(await openPlacedRun(path, options));
   const { json = false, repeat = 1 } = options;
   const { plan, reports, store } = saved;
   const print = json ? terminal.note : terminal.print;
@@ -121,7 +122,7 @@ function describeStop(stop: ReplayEvent & { type: 'stopped' }): readonly string[
   ];
 }
 
-function describeRun({ folder, recurred, outcome }: ReplayedRun, failure: Failure | null): string {
+function describeRun({ folder, recurred, outcome }: ReplayedRun, failure: FailureSymptom | null): string {
   const where = folder === null ? '' : ` (${folder})`;
   if (recurred) return `the failure recurred${where}`;
   if (outcome.exitCode === 0) return `passed${where}`;

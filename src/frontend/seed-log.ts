@@ -44,7 +44,8 @@ export class SeedLog {
     const listed = running.toSorted((one, other) => one.seed - other.seed).slice(0, maxListed);
     const others = running.length > maxListed ? [`${running.length - maxListed} more`] : [];
     const late = seeds === 0 ? 'The time is up, but one seed must finish' : 'The time is up. Finishing';
-    const pending = suspected === 0 ? '' : `, ${pluralize(suspected, 'possible failure')} to confirm`;
+    const open = suspected + running.filter(({ progress }) => progress?.pending !== undefined).length;
+    const pending = open === 0 ? '' : `, ${pluralize(open, 'possible failure')} to confirm`;
     const done = `${this.#describeSeeds(finished)}${pending}${checked === '' ? '' : `, ${checked} checked`}`;
     const seedTexts = [...listed.map(describeSeed), ...others];
     this.#note(running.length === 0 ? done : `${done}. ${isLate ? late : 'Running'}: ${seedTexts.join(', ')}`);

@@ -1,7 +1,7 @@
 /** Prints the events that all campaigns have. */
 import { bugReportFile, describeBugDefaults, formatBugReport } from '../../reports/index.ts';
 import type { CampaignEvent } from '../campaigns/events.ts';
-import type { SeedResult } from '../campaigns/seed-result.ts';
+import { type SeedResult, isFailing } from '../campaigns/seed-result.ts';
 import { formatLogLine } from '../core/logs/log-lines.ts';
 import { describeReason } from '../report/reasons.ts';
 import { bugDefaults } from '../run/plan/command.ts';
@@ -20,6 +20,11 @@ export interface EventSettings {
 const now = (): number => performance.now();
 
 const streamLabels = { stderr: 'stderr', stdout: 'send', stdin: 'recv' } as const;
+
+const describeFound = (result: SeedResult): string =>
+  isFailing(result)
+    ? `Seed ${result.seed} failed: ${result.headline}`
+    : `Seed ${result.seed} may have failed: ${result.reasons[0] ?? result.headline}`;
 
 export async function showEvents(
   { note }: Terminal,
@@ -55,7 +60,7 @@ export async function showEvents(
       case 'bug-facts-collected':
         return event.folder.write(bugReportFile, formatBugReport(event.facts));
       case 'failure-found':
-        return note(`Seed ${event.result.seed} failed: ${event.result.headline}\n  To repeat it: ${repeat?.(event)}`);
+        return note(`${describeFound(event.result)}\n  To repeat it: ${repeat?.(event)}`);
     }
   };
 }

@@ -309,12 +309,19 @@ export interface WorkloadPlan {
   readonly hasFaults?: boolean;
   /** Whether the operations so far violate the workload's property. It checks the whole history, so ask rarely. */
   readonly hasFailed?: (() => boolean) | undefined;
+  /** Tells the run what the workload has seen that may be a failure. Undefined withdraws the suspicion. */
+  readonly onSuspicion?: ((suspicion: Suspicion | undefined) => void) | undefined;
 }
 
-/** Set in a seed on isolated processes, whose failure counts only if a second run confirms it. */
+export interface Suspicion {
+  /** A noun phrase, such as `a race that no serial order explains`. */
+  readonly text: string;
+  /** Whether the workload is still making the calls that decide it. The end of `--for` then does not stop the workload. */
+  readonly isOpen: boolean;
+}
+
+/** Set in a seed that a search runs on isolated processes. */
 export interface Screening {
-  /** A difference between dumps fails the run once it has lasted this long. */
-  readonly givesUpAfter: Duration;
   /** The names of the violations that the search has already confirmed, and after which the run goes on. */
   readonly known: readonly string[];
 }

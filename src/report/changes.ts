@@ -1,6 +1,6 @@
 /** Compares each run with earlier runs of the same plan, and reports changed verdicts and unusual metrics. */
 import { type Drift, findDrifts } from './drift.ts';
-import { symptomKey } from './failure-symptom.ts';
+import { keyOf } from './failure-symptom.ts';
 import { type LostReach, findLostReach } from './lost-reach.ts';
 import type { CommandRecord, RunSummary } from './run-summary.ts';
 import { type Surge, findSurges } from './surges.ts';
@@ -116,7 +116,7 @@ const compareRow = (row: RunSummary, name: string, line: Series | undefined): Ch
 /** Returns the keys of the results that made the exit code nonzero. A failed row may lack symptoms. */
 function ownKeys({ exitCode, symptoms = [] }: RunSummary): readonly string[] {
   if (exitCode !== 1) return exitCode === 0 ? [] : ['undecided'];
-  return symptoms.length === 0 ? ['failed'] : symptoms.map(symptomKey);
+  return symptoms.length === 0 ? ['failed'] : symptoms.map((one) => keyOf(one, 'symptom'));
 }
 
 /** Returns a key for each entry that the row failed like. A tolerated failure has no symptoms in its row. */

@@ -1,85 +1,156 @@
 /**
- * The symptoms of a failure: what went wrong, without the seed's keys, nodes, values and times. They survive a rebuild,
- * but they do not identify a bug, because different bugs often have the same symptom.
+ * The identity of a failure: what went wrong, without the run's keys, nodes, values and times. Grouping, shrinking, replays
+ * and known failures all compare identities with `matches`. An identity does not name a bug, because different bugs often
+ * fail in the same way.
  */
+import { type NodeWarning, warningKinds } from '../core/observed/node-warnings.ts';
 import { modelNoun } from './labels.ts';
 
-export type FailureSymptom = Symptom & {
+type Fields = Violation | Finding | Case;
+
+export type FailureSymptom = Fields & {
   /** The symptom under which version 1.0 recorded the same failure, if it differs. */
-  readonly alias?: Symptom;
+  readonly alias?: Fields;
 };
 
-type Symptom =
+/** A violated claim. Here and below, the fields run from coarse to fine. */
+interface Violation {
+  readonly kind: 'violation';
+  readonly claim: string;
+  /** Set if a live node was presumed dead, which breaks the system's assumptions, and `--claim` enforced the model anyway. */
+  readonly hasFalseSuspicion?: true;
+  /** Set if acknowledged data was lost or changed, and not merely read late. */
+  readonly changesData?: true;
+  /** Set if a read returned a value that no earlier write explains. */
+  readonly isUnfounded?: true;
   /**
-   * A violated claim, with the protocol rule that a node broke, or else with the anomaly. `changesData` accompanies a
-   * rule if acknowledged data was lost or changed, so that a stale read and a lost write always differ.
+   * Set for the workloads `commands` and `races`, whose runs often hit several bugs. If replicas differ, it names each
+   * difference by its type and facet, because which one comes first depends on the leader. Otherwise it has the anomaly.
    */
-  | {
-      readonly kind: 'violation';
-      readonly claim: string;
-      readonly rule?: string;
-      readonly changesData?: true;
-      readonly anomaly?: string;
-    }
-  /** A stall, a crash or another finding. A crash has its message without numbers, and its source file if known. */
-  | {
-      readonly kind: 'finding';
-      readonly finding: string;
-      readonly message?: string;
-      readonly file?: string;
-    }
-  /** The outcome of one case of a sweep, with the case's fault and site. */
-  | { readonly kind: 'case'; readonly outcome: string; readonly fault: string; readonly site: string };
+  readonly subjects?: readonly string[];
+  /** The rule of the protocol that a node broke before the failure, such as `double-vote`. */
+  readonly rule?: string;
+  readonly anomaly?: string;
+}
 
-/** The fields of every kind of `Symptom`. */
-const fields = [
-  'kind',
-  'claim',
-  'rule',
-  'changesData',
-  'anomaly',
-  'finding',
-  'message',
-  'file',
-  'outcome',
-  'fault',
-  'site',
+/** A stall, a crash or another finding. Its texts have no numbers, addresses or folders. */
+interface Finding {
+  readonly kind: 'finding';
+  readonly finding: string;
+  readonly rule?: string;
+  /** The program's own error message, or the id of its assertion. */
+  readonly message?: string;
+  /** The source file from which the message comes. */
+  readonly file?: string;
+  /** The exit status, followed by the message or else by the last line of the output. */
+  readonly error?: string;
+  /** The position in the source, such as `systems/raft/node.ts:120:7`. */
+  readonly location?: string;
+}
+
+/** The outcome of one case of a sweep, with the case's fault and site. */
+interface Case {
+  readonly kind: 'case';
+  readonly outcome: string;
+  readonly fault: string;
+  readonly site: string;
+}
+
+/**
+ * How closely two failures must agree, from the loosest to the strictest:
+ *
+ * - `kind`: the same claim, or the same finding. It suits runs with other seeds, in which one bug may show as a stale read
+ *   or as a lost write.
+ * - `harm`: the violation also does the same harm. It suits a shrunk or repeated run, which may reach a bug with other
+ *   values.
+ * - `symptom`: the fields that survive a rebuild are equal. Known failures and trends use it, and store only those fields.
+ * - `build`: all fields are equal, including the line of a crash. It groups the runs of one command.
+ */
+export type Depth = 'kind' | 'harm' | 'symptom' | 'build';
+
+/** Returns the fields of an identity that survive a rebuild. A broken rule replaces the anomaly, which is only its effect. */
+export function toSymptom(id: FailureSymptom): FailureSymptom {
+  if (id.kind === 'case') return { kind: id.kind, outcome: id.outcome, fault: id.fault, site: id.site };
+  if (id.kind === 'finding') {
+    const { kind, finding, message, file } = id;
+    return { kind, finding, ...(message !== undefined && { message }), ...(file !== undefined && { file }) };
+  }
+  const { kind, claim, rule, changesData, anomaly } = id;
+  return rule === undefined
+    ? { kind, claim, ...(anomaly !== undefined && { anomaly }) }
+    : { kind, claim, rule, ...(changesData && { changesData }) };
+}
+
+/** Returns a key that is equal for the identities that match at this depth. */
+export function keyOf(id: FailureSymptom, depth: 'symptom' | 'build'): string {
+  const finer = id.kind === 'finding' ? [id.error, id.location] : id.kind === 'violation' ? [id.anomaly] : [];
+  return JSON.stringify(depth === 'symptom' ? toSymptom(id) : [toSymptom(id), ...finer]);
+}
+
+const rankOf = (rule: string | undefined): number =>
+  rule === undefined ? Infinity : warningKinds.indexOf(rule as NodeWarning['kind']);
+
+/**
+ * Whether the failure `found` is the failure `expected`. At the depth `harm`, `found` may show more: a stale read may turn
+ * out to be a lost write, and a broken rule may turn out to follow from a more fundamental one.
+ */
+export function matches(found: FailureSymptom, expected: FailureSymptom, depth: Depth): boolean {
+  if (depth === 'symptom' || depth === 'build' || found.kind === 'case' || expected.kind === 'case') {
+    const fields = depth === 'build' ? depth : 'symptom';
+    return keyOf(found, fields) === keyOf(expected, fields);
+  }
+  if (depth === 'harm' && rankOf(found.rule) > rankOf(expected.rule)) return false;
+  if (found.kind === 'finding' && expected.kind === 'finding') {
+    // A crash during a restart may be reported as an exit, or as a failure to restart.
+    const isSameKind = [found, expected].every(isExit) || found.finding === expected.finding;
+    // Editing the source moves the location, and other values change the error, so either of them is enough.
+    return isSameKind && (found.error === expected.error || found.location === (expected.location ?? null));
+  }
+  if (found.kind !== 'violation' || expected.kind !== 'violation' || found.claim !== expected.claim) return false;
+  if (depth === 'kind') return true;
+  const [subject] = expected.subjects ?? [];
+  return (
+    found.hasFalseSuspicion === expected.hasFalseSuspicion &&
+    (found.changesData === true || expected.changesData !== true) &&
+    // Removing a write can leave a read of a value that was never written, which is another failure.
+    (expected.isUnfounded === true || found.isUnfounded !== true) &&
+    (subject === undefined || found.subjects?.includes(subject) === true)
+  );
+}
+
+/** Returns the different symptoms of these failures. */
+export const distinctSymptoms = (ids: readonly FailureSymptom[]): readonly FailureSymptom[] => [
+  ...new Map(ids.map((id) => [keyOf(id, 'symptom'), { ...toSymptom(id), ...(id.alias && { alias: id.alias }) }])).values(),
 ];
-
-/** Returns a key that is equal for equal symptoms, whatever the order of their fields. */
-export const symptomKey = (symptom: FailureSymptom): string => JSON.stringify(symptom, fields);
 
 /** A replacer for `JSON.stringify`, for the files that store symptoms. */
 export const omitAlias = (key: string, value: unknown): unknown => (key === 'alias' ? undefined : value);
 
-export const distinctSymptoms = (symptoms: readonly FailureSymptom[]): readonly FailureSymptom[] => [
-  ...new Map(symptoms.map((one) => [symptomKey(one), one])).values(),
-];
-
 /**
- * Whether `known` contains every one of `symptoms`. False if there are none. Pass `matchesAliases` if version 1.0 may
+ * Whether `known` has the symptom of every one of `ids`. False if there are none. Pass `matchesAliases` if version 1.0 may
  * have recorded `known`.
  */
 export function areAllAmong(
-  symptoms: readonly FailureSymptom[],
+  ids: readonly FailureSymptom[],
   known: readonly FailureSymptom[],
   matchesAliases = false,
 ): boolean {
-  const keys = new Set(known.map(symptomKey));
-  const isKnown = (one: FailureSymptom): boolean =>
-    keys.has(symptomKey(one)) || (matchesAliases && one.alias !== undefined && keys.has(symptomKey(one.alias)));
-  return symptoms.length > 0 && symptoms.every(isKnown);
+  const isKnown = (id: FailureSymptom): boolean => known.some((one) => matches(id, one, 'symptom'));
+  return ids.length > 0 && ids.every((id) => isKnown(id) || (matchesAliases && isKnown(id.alias ?? id)));
 }
 
 /** The kinds of finding in which a process has ended, and only its own output can say why. */
 export const exitFindings: readonly string[] = ['exit', 'no-restart'];
 
+const isExit = (id: FailureSymptom): boolean => id.kind === 'finding' && exitFindings.includes(id.finding);
+
 /** Whether the symptom is an exit without a message. Any bug can cause one, so it is never like a known failure. */
 export const isSilentExit = (one: FailureSymptom): boolean =>
-  one.kind === 'finding' && exitFindings.includes(one.finding) && one.message === undefined;
+  one.kind === 'finding' && isExit(one) && one.message === undefined;
 
 /** Returns a phrase such as `linearizability violated (stale read)`. It may contain a program's output. */
-export function describeSymptom(one: FailureSymptom): string {
+export function describeSymptom(id: FailureSymptom): string {
+  const one = toSymptom(id);
   if (one.kind === 'case') return `${one.outcome} after the fault "${one.fault}" at ${one.site}`;
   if (one.kind === 'finding') {
     const message = one.message === undefined ? (isSilentExit(one) ? ' without a message' : '') : `: ${one.message}`;

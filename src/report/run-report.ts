@@ -79,7 +79,7 @@ export interface RunReport {
   readonly planCommand?: string;
   readonly identity: PlanIdentity;
   readonly outcome: RunOutcome;
-  /** Set if the run failed. */
+  /** The identities of the run's failures, the main one first, or else of its unexplained observations. */
   readonly symptoms?: readonly FailureSymptom[];
   /** `outcome.reasons` as data, in the same order. */
   readonly reasonData?: readonly VerdictReason[];

@@ -33,7 +33,7 @@ export interface RunSize {
   /** The number of operations, excluding the final reads that the harness adds after healing. */
   readonly operations: number;
   /** Set if `operations` counts only a store's own commands, and not the dumps between them. */
-  readonly unit?: 'command';
+  readonly unit?: 'command' | 'race';
   readonly clients: number;
   readonly nodes: number;
   /** The time from the start of the cluster to the end of the main phase, on the run's clock. */

@@ -23,11 +23,13 @@ export function refuseNewer(format: unknown, path: string): void {
 /**
  * Upgrades the parsed content of a file to the current format. Content without a known `schema` is returned unchanged, so
  * that the caller's validation can report what is wrong with it.
+ * `upgrades` has the upgrade from format 1, then that from format 2, and so on. Omit the last ones if they change nothing.
  * @throws UsageError if a newer version of harness wrote the file.
  */
-export function upgraded(content: unknown, path: string, fromFormat1: (stored: Fields) => Fields): unknown {
+export function upgraded(content: unknown, path: string, ...upgrades: readonly ((stored: Fields) => Fields)[]): unknown {
   if (!isFields(content)) return content;
   const { schema } = content;
   refuseNewer(schema, path);
-  return schema === 1 ? { ...fromFormat1(content), schema: currentFormat } : content;
+  if (!Number.isInteger(schema) || Number(schema) < 1) return content;
+  return { ...upgrades.slice(Number(schema) - 1).reduce((file, upgrade) => upgrade(file), content), schema: currentFormat };
 }

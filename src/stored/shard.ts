@@ -1,5 +1,5 @@
 /**
- * Upgrades a shard's result of format 1. The patterns here match the sentences in those files, so do not change them
+ * Upgrades a shard's result of format 1 or 2. The patterns here match the sentences in those files, so do not change them
  * when you reword a message.
  */
 import type { VerdictReason } from '../report/reasons.ts';
@@ -38,6 +38,26 @@ const upgradeTotals = ({ warning, ...totals }: Totals): Fields => ({
   // The file does not say how many seeds had the warning, so assume one.
   ...(warning && { excuses: [{ excuse: { kind: 'warning', text: warning.text }, seeds: 1, first: warning.seed }] }),
 });
+
+interface TotalsOfFormat2 {
+  readonly kinds: { readonly unknown: number };
+  /** The first few seeds with an unknown outcome. */
+  readonly undecided: readonly { readonly seed: number; readonly reason: string }[];
+  readonly doubts: readonly { reason: string; cause?: VerdictReason; seeds: number; first: number }[];
+}
+
+/** Lists the unexplained observations. Format 2 had them among the seeds that had tested too little. */
+export function addUnexplained(file: Fields): Fields {
+  const { undecided, ...totals } = file['totals'] as TotalsOfFormat2;
+  const unknown = undecided
+    .slice(0, 1)
+    .map(({ seed: first, reason }) => ({ kind: 'unknown', identity: 'unknown', reason, seeds: totals.kinds.unknown, first }));
+  const others = totals.doubts.flatMap(({ cause, ...doubt }) => {
+    const spins = cause?.kind === 'coverage' && cause.observations?.some(({ kind }) => kind === 'spin') === true;
+    return spins || cause?.kind === 'refused-calls' ? { kind: 'inconclusive', identity: cause.kind, ...doubt } : [];
+  });
+  return { ...file, totals: { ...totals, unexplained: [...unknown, ...others] } };
+}
 
 /** Returns a key under which texts that differ only in their numbers are counted together. */
 const withoutNumbers = (text: string): string => text.replaceAll(/\d+/g, '#');

@@ -16,11 +16,12 @@ import type { Test } from '../../src/run/plan/plan.ts';
 import type { Machine, NodeContext, Protocol, ProtocolTypes } from '../../src/protocol/protocol.ts';
 import type { AnyProtocolSystem } from '../../src/protocol/system.ts';
 import { errorBody } from '../../src/protocol/wire.ts';
-import { findFailure, showsFailure } from '../../src/campaigns/trials/failure.ts';
+import { showsFailure } from '../../src/campaigns/trials/failure.ts';
 import { FailureDetector, type Heartbeat } from '../../systems/shared/failure-detector.ts';
 import { readResponse } from '../../systems/shared/register.ts';
 import { sessionClient } from '../../systems/shared/session-client.ts';
 import { observeRun, withScript } from './runs.ts';
+import { findFailure } from '../../src/run/facts/failure-identity.ts';
 
 /** The first node that is not presumed dead serves from its own memory, so replicas diverge and a failover loses data. */
 const protocol: Protocol<{ message: Heartbeat; record: never; timer: 'heartbeat' }> = {

@@ -37,7 +37,7 @@ test.each([
   ['a failed integrity check', { verified: { n1: 'bad page' } }, true, false],
   ['equal dumps', {}, true, true],
 ])('after %s, the judge decides whether the run goes on', (_, fields, hasFailed, goesOn) => {
-  const steps = new Calls({ settlesFor: 0, within: seconds(180) }, () => hasFailed).dump({});
+  const steps = new Calls({ settlesFor: 0, within: seconds(180) }, { hasFailed: () => hasFailed }).dump({});
   steps.next();
   const point = { end: 'deadline', absent: [], differences: [], digests: {}, changes: [], ...fields };
   expect(steps.next({ type: 'ok', value: point })).toEqual({ done: true, value: goesOn });

@@ -16,6 +16,8 @@ import {
 import { type Duration, inSeconds, nanoseconds, seconds } from '../../src/core/time.ts';
 import type { Call } from '../../src/protocol/client.ts';
 import type { Outcome } from '../../src/protocol/outcomes.ts';
+import type { WorkloadPlan } from '../../src/generators/workload.ts';
+import { describeChange } from './breach-text.ts';
 
 /** A sequence of calls and pauses. Each `yield` of a call returns its outcome. */
 export type Steps<Result = void> = Generator<Call | Duration, Result, Outcome>;
@@ -67,6 +69,8 @@ export function hasInternalError(outcome: Outcome): boolean {
   return isRejected(result) && result.isInternal === true;
 }
 
+export type CallHooks = Pick<WorkloadPlan, 'hasFailed' | 'onSuspicion'>;
+
 export class Calls {
   /** The names of the keys or tables in the latest dump. */
   names: readonly string[] = [];
@@ -78,16 +82,42 @@ export class Calls {
   /** Whether no command has been sent since the latest dump. */
   isAfterDump = false;
   readonly #request: DumpRequest;
-  readonly #hasFailed: () => boolean;
+  readonly #hooks: CallHooks;
   readonly #hasVerify: boolean;
   readonly #sent: Json[] = [];
   #hasWatched = false;
+  /** The latest suspicion that was not cleared. */
+  #standing: string | undefined;
 
-  /** `hasFailed` checks the history so far for a violation. If it finds one, the rounds end. */
-  constructor(request: DumpRequest, hasFailed: () => boolean = () => false, hasVerify = false) {
+  constructor(request: DumpRequest, hooks: CallHooks = {}, hasVerify = false) {
     this.#hasVerify = hasVerify;
     this.#request = request;
-    this.#hasFailed = hasFailed;
+    this.#hooks = hooks;
+  }
+
+  /** Runs the steps that decide whether the suspicion `text` is a failure. It stands afterward, unless `isCleared`. */
+  *decide<Result>(text: string, steps: Steps<Result>, isCleared: (result: Result) => boolean): Steps<Result> {
+    this.#hooks.onSuspicion?.({ text, isOpen: true });
+    const result = yield* steps;
+    if (!isCleared(result)) this.#standing = text;
+    this.#showStanding();
+    return result;
+  }
+
+  #showStanding(): void {
+    this.#hooks.onSuspicion?.(this.#standing === undefined ? undefined : { text: this.#standing, isOpen: false });
+  }
+
+  /** Records that the rounds end because of a possible failure, and returns true. */
+  #suspect(text: string): true {
+    this.#standing = text;
+    this.#showStanding();
+    return true;
+  }
+
+  /** Checks the whole history so far for a violation. */
+  #hasFailed(): boolean {
+    return this.#hooks.hasFailed?.() === true && this.#suspect('a violation');
   }
 
   /** Returns the store's description of its commands, or undefined if no node has answered. */
@@ -115,7 +145,7 @@ export class Calls {
    * Only the checker knows whether a fault explains a missing reply.
    */
   endsRounds(outcome: Outcome): boolean {
-    return outcome.type === 'info' ? this.#hasFailed() : hasInternalError(outcome);
+    return outcome.type === 'info' ? this.#hasFailed() : hasInternalError(outcome) && this.#suspect('an internal error');
   }
 
   /** Waits until the dumps agree, and returns whether the run can go on. */
@@ -126,7 +156,7 @@ export class Calls {
     const { digests, groups, changes, end, verified = {} } = outcome.value as QuietPoint;
     this.names = Object.keys(digests);
     this.hasReplicas = groups > 0;
-    if (!isUsable(outcome)) return false;
+    if (!isUsable(outcome)) return !this.#suspect('dumps that are missing or unequal');
     // Changed data is not always a violation, so ask the checker. A fault or an unanswered command may explain the
     // change.
     const isSuspect = changes.length > 0 || Object.values(verified).some((problem) => problem !== null);
@@ -146,7 +176,8 @@ export class Calls {
     this.#hasWatched = true;
     const isNamed = changes.every(({ object }) => this.#sent.some((command) => namesObject(command, object)));
     const long = Math.min(idleWatch.long, inSeconds(nanoseconds(this.#request.within)));
-    return yield* this.#watchIdle(isNamed ? idleWatch.short : Math.max(idleWatch.short, long));
+    const watch = this.#watchIdle(isNamed ? idleWatch.short : Math.max(idleWatch.short, long));
+    return yield* this.decide(`its data, in which ${describeChange(changes[0]!)}`, watch, () => true);
   }
 
   /**

@@ -41,6 +41,7 @@ const planRounds = (support: CommandSupport, plan: WorkloadPlan): RoundsPlan => 
   file: plan.values['file'] ? support.readFile(String(plan.values['file'])) : undefined,
   dump: dumpRequest(plan),
   hasFailed: plan.hasFailed,
+  onSuspicion: plan.onSuspicion,
 });
 
 export const createCommandWorkload = (support: CommandSupport): Workload => ({

@@ -16,7 +16,7 @@ interface FilePlan {
 }
 
 export function* playFile({ commands, skipped, resets = [] }: CommandFile, plan: FilePlan, random: Random): Steps {
-  const calls = new Calls(plan.dump, plan.hasFailed);
+  const calls = new Calls(plan.dump, plan);
   const lifetimes = listLifetimes(commands);
   const dropped = lifetimes.map((one) => ({
     object: one.object,

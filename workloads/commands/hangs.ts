@@ -56,7 +56,8 @@ export function judgeSilence(
   if (others.at(-1)?.type === 'info') return as('slow');
 
   const dumps = earlier.filter(({ f, type }) => f === readDump && type === 'ok');
-  const isPreliminary = dumps.some(({ input }) => (input as unknown as DumpRequest).givesUpAfter !== undefined);
+  const { givesUpAfter, known } = (dumps[0]?.input ?? {}) as Partial<DumpRequest>;
+  const isPreliminary = (givesUpAfter ?? known) !== undefined;
   if (!run.isScript) return as(isPreliminary ? 'hang' : 'possible-hang');
   const dump = dumps.at(-1);
   if (dump === undefined || dump !== earlier.at(-1) || run.faults.length > 0) return as('possible-hang');

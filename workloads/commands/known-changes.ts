@@ -10,7 +10,7 @@ import type { Breach, Ruling } from './rules.ts';
 type Change = Extract<Breach, { readonly rule: 'stable' | 'rejected' }>;
 
 /** Whether the violation is an unexpected change of the data. The replicas still agree, so the run can go on. */
-export const isChange = (breach: Breach): breach is Change => breach.rule === 'stable' || breach.rule === 'rejected';
+const isChange = (breach: Breach): breach is Change => breach.rule === 'stable' || breach.rule === 'rejected';
 
 export interface WithoutKnown {
   /**

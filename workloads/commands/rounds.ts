@@ -26,10 +26,10 @@ import {
 import type { Call } from '../../src/protocol/client.ts';
 import type { Outcome } from '../../src/protocol/outcomes.ts';
 import { checkAvoided, isAvoided, withoutAvoided } from './avoided-kinds.ts';
-import { Calls, type Steps, isUsable } from './calls.ts';
+import { type CallHooks, Calls, type Steps, isUsable } from './calls.ts';
 import { playFile } from './file-rounds.ts';
 
-export interface RoundsPlan {
+export interface RoundsPlan extends CallHooks {
   readonly support: CommandSupport;
   readonly generator: CommandSyntax['generator'];
   readonly rounds: number;
@@ -40,7 +40,6 @@ export interface RoundsPlan {
   /** The commands of `--set file`, such as SQL migrations. They are sent instead of random commands. */
   readonly file: CommandFile | undefined;
   readonly dump: DumpRequest;
-  readonly hasFailed?: (() => boolean) | undefined;
 }
 
 /**
@@ -75,7 +74,7 @@ class Rounds {
   constructor(plan: RoundsPlan, random: Random) {
     this.#plan = plan;
     this.#random = random;
-    this.#calls = new Calls(plan.dump, plan.hasFailed, plan.support.hasVerify);
+    this.#calls = new Calls(plan.dump, plan, plan.support.hasVerify);
   }
 
   *play(): Steps {

@@ -17,7 +17,7 @@ import { describeCommandCounts } from '../../src/core/command-tally.ts';
 import { describeBreach, describeChange, describeDivergence, shorten } from './breach-text.ts';
 import { collectEvidence } from './evidence.ts';
 import { accountForFile } from './file-account.ts';
-import { isChange, skipKnownChanges } from './known-changes.ts';
+import { skipKnownChanges } from './known-changes.ts';
 import { describeOmissions, findUnreadFacet } from './omissions.ts';
 import { listSteps } from './steps.ts';
 import { tallyCommands } from './tally.ts';
@@ -81,12 +81,12 @@ export function judgeCommands(
     // it happens again, the checker withdraws the violation and blames another writer, such as a background job.
     const isIdle = breach.rule === 'stable' && breach.faults.length + breach.commands.length === 0;
     const details = { ...violation, otherNames, ...((isIdle || isKnown) && { isProvisional: true as const }) };
-    const own = { ...tally, ...(isChange(breach) && { change: violation.name }) };
-    return { valid: false, summary: violation.name, violation: details, figures, steps, tally: own, evidence };
+    return { valid: false, summary: violation.name, violation: details, figures, steps, tally, evidence };
   }
+  const possibleHang = findPossibleHang(support.syntax, ruling, commands, run);
   const gap =
     findFailedDescribe(operations) ??
-    findPossibleHang(support.syntax, ruling, commands, run) ??
+    possibleHang ??
     findBrokenDump(support.syntax, ruling) ??
     findDisorder(ruling, dumps) ??
     (needsComparisons
@@ -94,7 +94,8 @@ export function judgeCommands(
       : undefined);
   const summary = gap ?? `no difference in the dumps after ${pluralize(accepted, 'accepted command')}`;
   const isShort = gap !== undefined && [findLowCount(accepted), findNoComparison(ruling, run)].includes(gap);
-  const own = { ...tally, ...(isShort && { isShort }) };
+  const isSilent = possibleHang === undefined && hasSilentNode(ruling, run);
+  const own = { ...tally, ...(isShort && { isShort }), ...(isSilent && { unexplained: silentNode }) };
   return { valid: gap === undefined ? true : 'unknown', summary, figures, steps, tally: own, evidence };
 }
 
@@ -149,6 +150,15 @@ function findPossibleHang(
     ? 'To see whether that command is only slow, raise --attempt-timeout and --operation-timeout'
     : 'To tell a hang from slow work, run harness explore without --env sim';
   return `${command.node} may hang: for ${time}, it gave neither a dump nor a reply to “${shorten(formatCommand(syntax, command.input as Json))}”. ${advice}`;
+}
+
+const silentNode = { kind: 'silent-node' } as const;
+
+/** Whether a node gave neither a dump nor a refusal until the deadline, although no fault excuses that. */
+function hasSilentNode({ unsettled }: Ruling, { faults, mayStayDown }: RunContext): boolean {
+  const absent = unsettled === undefined ? [] : pointOf(unsettled).absent;
+  const isExcused = absent.some(({ node }) => mayStayDown(node)) || faults.some(({ mayDelay }) => mayDelay);
+  return !isExcused && absent.some(({ isRefused }) => !isRefused);
 }
 
 function findBrokenDump(syntax: CommandSupport['syntax'], { breakingCommand, unsettled }: Ruling): string | undefined {

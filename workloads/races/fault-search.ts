@@ -16,13 +16,12 @@ import { listChanges } from '../../src/core/races/orders.ts';
 import { type Random, logUniform } from '../../src/core/random.ts';
 import type { DumpRequest } from '../../src/core/store-commands.ts';
 import { seconds } from '../../src/core/time.ts';
-import type { Steps } from '../commands/calls.ts';
+import type { CallHooks, Steps } from '../commands/calls.ts';
 import type { RaceCalls } from './race-calls.ts';
 
-export interface FaultSearchPlan {
+export interface FaultSearchPlan extends CallHooks {
   readonly nodeCount: number;
   readonly dump: DumpRequest;
-  readonly hasFailed?: (() => boolean) | undefined;
 }
 
 const faultsPerRound = 4;
@@ -148,18 +147,29 @@ export class FaultSearch {
   }
 
   *#examine(prepared: Prepared, faults: number): Steps<boolean> {
-    let hits = 0;
     let runs = 0;
-    for (let fault = 0; fault < faults && hits === 0; fault++) {
+    for (let fault = 0; fault < faults; fault++) {
       const timing = this.#drawTiming(prepared);
-      for (let count = 0; count === 0 || (hits > 0 && hits < confirmation.faults && count <= maxRepeats); count++) {
-        const record = yield* this.#raceDuringFault(prepared, timing, count > 0);
-        if (record === undefined) return false;
-        hits += ruleOnRace(prepared.race, record).hits;
-        runs += record.runs;
-      }
+      const record = yield* this.#raceDuringFault(prepared, timing, false);
+      if (record === undefined) return false;
+      runs += record.runs;
+      const { hits } = ruleOnRace(prepared.race, record);
+      if (hits === 0) continue;
+      const steps = this.#repeatFault(prepared, timing, { hits, runs });
+      return yield* this.#calls.decide('a race during a fault that no serial order explains', steps, () => false);
     }
-    if (hits === 0) return true;
+    return true;
+  }
+
+  /** Repeats a race and its fault until the anomaly has recurred often enough. Returns whether the run can go on. */
+  *#repeatFault(prepared: Prepared, timing: Timing, first: Record<'hits' | 'runs', number>): Steps<boolean> {
+    let { hits, runs } = first;
+    for (let count = 0; hits < confirmation.faults && count < maxRepeats; count++) {
+      const record = yield* this.#raceDuringFault(prepared, timing, true);
+      if (record === undefined) return false;
+      hits += ruleOnRace(prepared.race, record).hits;
+      runs += record.runs;
+    }
     // Nondeterministic commands could also explain the anomaly. To rule that out, repeat each serial order as often as the
     // race was repeated.
     return yield* this.#repeatOrders(prepared.race, Math.min(orderRuns.max, Math.max(confirmation.runs, runs)));

@@ -8,7 +8,7 @@ import {
   minDataTimeoutMs,
 } from '../../src/core/race.ts';
 import { type RaceRuling, ruleOnRace } from '../../src/core/races/explain.ts';
-import { Calls, type Steps, hasInternalError, retries } from '../commands/calls.ts';
+import { Calls, type Steps, retries } from '../commands/calls.ts';
 
 export type Result = RaceRuling & { readonly record: RaceRecord };
 
@@ -49,7 +49,7 @@ export class RaceCalls extends Calls {
   *race(race: Race, stage: RaceCommand['stage'], runs: number, goal: Goal = {}): Steps<Result | undefined> {
     for (let attempt = 0; attempt < retries.attempts; attempt++) {
       const outcome = yield* this.send({ ...this.toCommand(race, stage, runs), ...goal });
-      if (outcome.type === 'info' || hasInternalError(outcome)) return undefined;
+      if (this.endsRounds(outcome) || outcome.type === 'info') return undefined;
       if (outcome.type === 'ok') {
         const { record } = outcome.value as RaceOutput;
         this.model = record.model;

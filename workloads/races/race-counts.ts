@@ -44,8 +44,7 @@ function listDrawn(judged: readonly Judged[]): {
   readonly checked: readonly Judged[];
   readonly discarded: readonly Judged[];
 } {
-  const examinations = listExaminations(judged).filter(([first]) => first?.stage === 'search');
-  const { checked = [], discarded = [] } = Object.groupBy(examinations, (calls) =>
+  const { checked = [], discarded = [] } = Object.groupBy(listExaminations(judged), (calls) =>
     calls.findLast(({ stage }) => stage !== 'shrink')?.isDiscarded === true ? 'discarded' : 'checked',
   );
   return { checked: checked.map(([first]) => first!), discarded: discarded.map(([first]) => first!) };

@@ -4,7 +4,7 @@
  */
 import type { RaceEvidence } from '../../src/core/command-evidence.ts';
 import { formatCommand } from '../../src/core/command-syntax.ts';
-import type { RaceSyntax } from '../../src/core/race.ts';
+import type { Race, RaceSyntax } from '../../src/core/race.ts';
 import { countRuns } from '../../src/core/races/explain.ts';
 import { findError, isRefusal, isUnknown } from '../../src/core/races/orders.ts';
 import { formatRace } from '../../src/core/races/race-syntax.ts';
@@ -16,8 +16,7 @@ export interface Refusal {
   /** Why the run is inconclusive, and what to do, without a final period. */
   readonly reason: string;
   readonly evidence: RaceEvidence;
-  /** Whether it occurred again while the race alternated with its serial orders. */
-  readonly hasRecurred: boolean;
+  readonly race: Race;
 }
 
 const listRefused = (call: Judged): Judged['refused'] =>
@@ -63,6 +62,6 @@ export function findRefusal(syntax: RaceSyntax, examinations: readonly (readonly
       { hits: countRuns(results), runs: record.runs },
       unexcused,
     ),
-    hasRecurred: recurring !== undefined,
+    race,
   };
 }

@@ -42,6 +42,9 @@ const maxDraws = 100;
 
 const hasError = ({ record }: Result): boolean => record.interruption !== undefined;
 
+/** Whether the last call on a suspect race has shown that its commands vary even serially, or that its data comes late. */
+const isCleared = (last: Result | undefined): boolean => (last?.record.variation ?? last?.record.lateMs) !== undefined;
+
 export class RaceSearch {
   readonly #plan: SearchPlan;
   readonly #random: Random;
@@ -52,7 +55,7 @@ export class RaceSearch {
   constructor(plan: SearchPlan, random: Random) {
     this.#plan = plan;
     this.#random = random;
-    this.#calls = new RaceCalls(plan.dump, plan.hasFailed, plan.support.hasVerify);
+    this.#calls = new RaceCalls(plan.dump, plan, plan.support.hasVerify);
     this.#calls.settlesForMs = plan.settlesForMs;
     this.#calls.dataTimeoutMs = plan.dataTimeoutMs;
   }
@@ -102,10 +105,12 @@ export class RaceSearch {
     if (first.hits > 0 && !hasError(first)) {
       // Shrinking must keep two sessions if the anomaly is a result that no serial order explains. If the anomaly is
       // invalid data, such as a violated constraint, one session may be enough.
-      return yield* this.#pursue(drawn, {}, first.unexplained[0]?.problem === undefined ? 2 : 1);
+      const steps = this.#pursue(drawn, {}, first.unexplained[0]?.problem === undefined ? 2 : 1);
+      return yield* this.#calls.decide('a race that no serial order explains', steps, isCleared);
     }
     if (first.refused.length === 0 || (this.#hasRefusal && !hasError(first))) return first;
-    const last = yield* this.#pursue(drawn, { seeksRefusal: true }, 2, hasError(first));
+    const steps = this.#pursue(drawn, { seeksRefusal: true }, 2, hasError(first));
+    const last = yield* this.#calls.decide('a refusal that only a race gives', steps, isCleared);
     this.#hasRefusal ||= last !== undefined && last.refused.length > 0;
     return last;
   }

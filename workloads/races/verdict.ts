@@ -3,16 +3,10 @@
  * replicas, takes precedence over a failed race.
  */
 import type { Operation } from 'knossos-ts';
-import {
-  type CommandTally,
-  type RaceCounts,
-  describeCommandCounts,
-  discardAdvice,
-  findUnjudgedKinds,
-} from '../../src/core/command-tally.ts';
+import { type CommandTally, type RaceCounts, type Unexplained, describeCommandCounts, discardAdvice, findUnjudgedKinds } from '../../src/core/command-tally.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { listInterleavings } from '../../src/core/races/orders.ts';
-import { confirmation, isRaceCommand, type RaceFailure, type RaceSyntax } from '../../src/core/race.ts';
+import { type Race, type RaceFailure, type RaceSyntax, confirmation, isRaceCommand } from '../../src/core/race.ts';
 import { formatRace, listLeafKinds } from '../../src/core/races/race-syntax.ts';
 import { type CommandSupport, runCommand } from '../../src/core/store-commands.ts';
 import { formatElapsed } from '../../src/core/time-format.ts';
@@ -76,19 +70,20 @@ export function judgeRaces(support: CommandSupport, operations: readonly Operati
     return { ...describeFailure(races, torn.hits.at(-1)!, run, { ...tally, needsTiming: true }, torn), figures };
   const examinations = listExaminations(judged);
   const refusal = findRefusal(races, examinations);
+  const observed = refusal
+    ? { ...refusal, unexplained: { kind: 'race-refusal', sessions: nameSessions(races, refusal.race) } as const }
+    : (findUnconfirmed(races, examinations) ?? findRareFault(races, faulty.races));
   const doubt =
-    refusal?.reason ??
     (base.valid === true ? undefined : base.summary) ??
-    findUnconfirmed(races, examinations) ??
-    findRareFault(races, faulty.races) ??
     findUnfinished(calls.at(-1)) ??
-    (run.isScript ? undefined : findManyDiscards(counts.races, discarded));
+    findManyDiscards(counts.races, discarded);
   const shortage = run.isScript
-    ? undefined
+    ? findFewRepetitions(judged.at(-1))
     : (findUnjudgedKinds(counts, discarded) ??
       findShortage(counts.races, describeLateData(judged)) ??
       findUnusedFaults(counts.races, calls));
-  const gap = doubt ?? shortage ?? (judged.length === 0 ? 'no race was judged' : undefined);
+  const lack = shortage ?? (judged.length === 0 ? 'no race was judged' : undefined);
+  const gap = observed?.reason ?? doubt ?? lack;
   return {
     ...base,
     valid: gap === undefined ? true : 'unknown',
@@ -96,12 +91,35 @@ export function judgeRaces(support: CommandSupport, operations: readonly Operati
     figures,
     tally: {
       ...tally,
-      ...(doubt === undefined && gap !== undefined && { isShort: true }),
-      ...(refusal?.hasRecurred === true && { hasRaceRefusal: true }),
+      ...(doubt === undefined && lack !== undefined && { isShort: true }),
+      ...(observed && { unexplained: observed.unexplained }),
     },
     ...(refusal && { evidence: { ...base.evidence, refusal: refusal.evidence } }),
   };
 }
+
+/** Something that a race has shown, and that may be a failure. `reason` says why the run is inconclusive. */
+interface Observed {
+  readonly reason: string;
+  readonly unexplained: Unexplained;
+}
+
+/** Names a race by the kinds of its commands, as in `deposit | get+transfer`. */
+const nameSessions = (syntax: RaceSyntax, { sessions }: Race): string =>
+  sessions
+    .map((commands) => listLeafKinds(syntax, commands).join('+'))
+    .toSorted()
+    .join(' | ');
+
+function nameAnomaly(syntax: RaceSyntax, { race, stage, unexplained }: Judged): string {
+  const outsideFault = unexplained[0]?.problem === undefined ? 'no serial order' : 'invalid data';
+  return `${stage === 'fault' ? 'no serial order during a fault' : outsideFault} (${nameSessions(syntax, race)})`;
+}
+
+const toObserved = (syntax: RaceSyntax, suspect: Judged, rest: string): Observed => ({
+  reason: `no serial order explains a result of “${shorten(formatRace(syntax, suspect.race))}”${rest}`,
+  unexplained: { kind: 'race', anomaly: nameAnomaly(syntax, suspect) },
+});
 
 const standards = {
   linearizable: 'The serial orders had to respect real time.',
@@ -134,25 +152,25 @@ function describeLateData(judged: readonly Judged[]): readonly string[] {
  * Returns why the run is inconclusive if a race had a result that no serial order explains, but repeating the race has
  * neither confirmed the anomaly nor shown the commands to be nondeterministic. It describes the first such race.
  */
-function findUnconfirmed(syntax: RaceSyntax, examinations: readonly (readonly Judged[])[]): string | undefined {
+function findUnconfirmed(syntax: RaceSyntax, examinations: readonly (readonly Judged[])[]): Observed | undefined {
   for (const calls of examinations) {
     const suspect = calls.findLast(({ hits }) => hits > 0);
     const last = calls.at(-1)!;
     if (suspect === undefined || (last.stage === 'confirm' && last.record.variation !== undefined)) continue;
-    const subject = `no serial order explains a result of “${shorten(formatRace(syntax, suspect.race))}”`;
-    if (last.stage !== 'confirm') return `${subject}, but the run ended before that was confirmed`;
+    if (last.stage !== 'confirm') return toObserved(syntax, suspect, ', but the run ended before that was confirmed');
     const why = last.record.isCutShort === true ? 'before the time was up' : 'so it may be chance';
-    return `${subject}, but it recurred in only ${formatCount(last.hits)} of ${pluralize(last.record.runs, 'run')}, ${why}. If the store works in the background, raise --set settle`;
+    const rate = `${formatCount(last.hits)} of ${pluralize(last.record.runs, 'run')}`;
+    const advice = 'If the store works in the background, raise --set settle';
+    return toObserved(syntax, suspect, `, but it recurred in only ${rate}, ${why}. ${advice}`);
   }
   return undefined;
 }
 
-function findRareFault(syntax: RaceSyntax, faulty: readonly FaultyRace[]): string | undefined {
+function findRareFault(syntax: RaceSyntax, faulty: readonly FaultyRace[]): Observed | undefined {
   const rare = faulty.find(({ ruling }) => ruling === 'unconfirmed');
-  return (
-    rare &&
-    `no serial order explains a result of “${shorten(formatRace(syntax, rare.hits[0]!.race))}” during ${describeRecurrence(rare)}, but ${rare.hits.length < confirmation.faults ? 'that is too few' : 'too few serial runs have followed'} to rule out chance`
-  );
+  if (rare === undefined) return undefined;
+  const why = rare.hits.length < confirmation.faults ? 'that is too few' : 'too few serial runs have followed';
+  return toObserved(syntax, rare.hits[0]!, ` during ${describeRecurrence(rare)}, but ${why} to rule out chance`);
 }
 
 function findUnfinished(last: Operation | undefined): string | undefined {
@@ -162,6 +180,12 @@ function findUnfinished(last: Operation | undefined): string | undefined {
     ? 'the run ended during a race'
     : `reset, dump or a command failed or got no reply during a race, which ends the run. The run's errors have the cause. If the store rejected the call, throw Refused from that call`;
 }
+
+/** Returns why a replayed race does not show a fix, if the store was too slow to repeat it often enough. */
+const findFewRepetitions = (last: Judged | undefined): string | undefined =>
+  last?.stage === 'confirm' && last.record.runs < last.runs
+    ? `the race ran only ${formatCount(last.record.runs)} of ${pluralize(last.runs, 'time')} before the time was up`
+    : undefined;
 
 const findUnusedFaults = ({ faults }: RaceCounts, calls: readonly Operation[]): string | undefined =>
   faults === 0 && calls.some(({ input }) => isRaceCommand(input) && input.stage === 'fault')
@@ -235,28 +259,16 @@ function describeFailure(
       : { hits: faulty.hits.length, runs: faulty.calls.length, fault: fault! };
   const evidence = collectRaceEvidence(syntax, race, record, result!, counts);
   const kinds = race.sessions.map((commands) => listLeafKinds(syntax, commands));
-  const sessions = kinds
-    .map((own) => own.join('+'))
-    .toSorted()
-    .join(' | ');
   const rate = `This happened in ${formatCount(hits)} of ${pluralize(record.runs, 'run')}`;
   const promise =
     record.model === 'snapshot-isolation' ? 'Neither a serial order nor snapshot isolation' : 'No serial order';
-  const violation =
+  const sentence =
     faulty !== undefined
-      ? {
-          name: `no serial order during a fault (${sessions})`,
-          sentence: `No serial order gives the replies and the data of a race during “${fault}”, whether or not the commands without a reply took effect. This happened during ${describeRecurrence(faulty)}.`,
-        }
+      ? `No serial order gives the replies and the data of a race during “${fault}”, whether or not the commands without a reply took effect. This happened during ${describeRecurrence(faulty)}.`
       : result!.problem === undefined
-        ? {
-            name: `no serial order (${sessions})`,
-            sentence: `${promise} gives the replies and the data of ${race.sessions.length} concurrent sessions. ${rate}, and each order gave the same result every time.`,
-          }
-        : {
-            name: `invalid data (${sessions})`,
-            sentence: `After ${race.sessions.length === 1 ? 'a single session' : `${race.sessions.length} concurrent sessions`}, ${result!.problem}. ${rate}.`,
-          };
+        ? `${promise} gives the replies and the data of ${race.sessions.length} concurrent sessions. ${rate}, and each order gave the same result every time.`
+        : `After ${race.sessions.length === 1 ? 'a single session' : `${race.sessions.length} concurrent sessions`}, ${result!.problem}. ${rate}.`;
+  const violation = { name: nameAnomaly(syntax, failed), sentence };
   const setup = run.describeSetup?.();
   const lines = [formatRace(syntax, race)];
   const script =

@@ -18,9 +18,9 @@ import { type Failover, FailoverWatch } from '../../run/drive/watches/failover-w
 import { measureBestLatency } from '../../run/facts/latency.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import { run } from '../../run/run.ts';
 import type { RunSettings } from '../../run/settings.ts';
-import { type Setup, planTest, unsavedRun } from '../run-test.ts';
+import { type Setup, planTest } from '../run-test.ts';
+import { runTrial } from '../trial.ts';
 
 export interface Measurements extends FailoverFacts {
   /** The minimum latency of the slowest function, in milliseconds. It is 0 if too few calls succeeded. */
@@ -105,8 +105,7 @@ export async function observeElections(
     deployed.push({ cluster, isolator: new LeaderIsolator(cluster, method, finish) });
     return cluster;
   };
-  const { folder, history, report } = await run({
-    ...unsavedRun,
+  const { folder, history, report } = await runTrial({
     ...settings,
     environment: { ...environment, deploy },
     signal: AbortSignal.any([signal, done.signal]),

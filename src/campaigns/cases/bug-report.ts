@@ -10,12 +10,12 @@ import { resolve } from '../../run/plan/expand.ts';
 import type { RunPlan, Test } from '../../run/plan/plan.ts';
 import { listFaults } from '../../run/plan/scheduled-faults.ts';
 import { readStoredPlan } from '../../run/results/stored-plan.ts';
-import { run as runOnce } from '../../run/run.ts';
 import { note } from '../events.ts';
 import { GracePeriod } from '../grace-period.ts';
-import { type Setup, unsavedRun } from '../run-test.ts';
+import type { Setup } from '../run-test.ts';
 import { collectDiskFacts, collectNetworkFacts } from './bug-facts.ts';
 import { listening } from './listing.ts';
+import { runTrial } from '../trial.ts';
 
 /**
  * Runs a test with `runIn`, and then writes its bug report. If the test injects a fault at a disk call, records all
@@ -52,7 +52,7 @@ export async function reportShrunkCase(setup: Setup, shrunk: FinishedRun, signal
     using grace = new GracePeriod(signal, test.system);
     const calls: TimedCall[] = [];
     const environment = listening(grace.abandoning, () => ({ onCall: (call) => calls.push(call) }));
-    await runOnce({ ...unsavedRun, test, environment, signal: new AbortController().signal });
+    await runTrial({ test, environment, signal: new AbortController().signal });
     return calls;
   });
 }

@@ -8,12 +8,12 @@ import type { FinishedRun } from '../../run/finish.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { mainPhaseStart, marksOf } from '../../run/history/marks.ts';
-import { run } from '../../run/run.ts';
 import type { RunSettings } from '../../run/settings.ts';
 import { note } from '../events.ts';
 import { GracePeriod } from '../grace-period.ts';
-import { type Setup, planTest, unsavedRun } from '../run-test.ts';
+import { type Setup, planTest } from '../run-test.ts';
 import { withStartLogs } from '../start-logs.ts';
+import { runTrial } from '../trial.ts';
 
 export interface ListedCall extends DiskCall {
   readonly node: NodeId;
@@ -88,7 +88,7 @@ export async function runListing(
     onMessage: listsMessages ? (message) => add(messages, message) : onMessage,
   }));
   const runWith = (logFolder?: string) =>
-    run({ ...unsavedRun, ...directing, test, completed, environment, logFolder, signal });
+    runTrial({ ...directing, test, completed, environment, logFolder, signal });
   const finished = await (test.system.kind === 'store' ? withStartLogs(setup, 'sweep', runWith) : runWith());
   const mainAt = mainPhaseStart(marksOf(finished.history)) ?? Infinity;
   const rebase = <T extends { readonly at: number }>(list: readonly T[]): readonly T[] =>

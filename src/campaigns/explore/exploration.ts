@@ -95,5 +95,6 @@ function withGap(exploration: Exploration, gap: string | null): Exploration {
   if (gap === null || outcome.exitCode === 1) return exploration;
   const headline = outcome.exitCode === 0 ? 'The search was inconclusive.' : outcome.headline;
   const kind = outcome.kind === 'valid' ? 'inconclusive' : outcome.kind;
-  return { ...exploration, outcome: { ...outcome, kind, exitCode: 2, headline, reasons: [gap, ...outcome.reasons] } };
+  const reasons = outcome.reasons.toSpliced(exploration.unexplained.length, 0, gap);
+  return { ...exploration, outcome: { ...outcome, kind, exitCode: 2, headline, reasons } };
 }

@@ -4,14 +4,14 @@ import { projectOf } from '../../protocol/store-accessors.ts';
 import type { Binary } from '../../report/run-report.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { hashBinaries } from '../../run/results/binaries.ts';
-import { run } from '../../run/run.ts';
 import { planCalibration } from '../calibration/calibration.ts';
 import { hashBuiltCode } from '../code-hash.ts';
 import { GracePeriod } from '../grace-period.ts';
 import type { Preparation } from '../kinds/kind.ts';
 import { readEntries } from '../known-failures/entries.ts';
-import { type Setup, planTest, unsavedRun } from '../run-test.ts';
+import { type Setup, planTest } from '../run-test.ts';
 import { listDefiningFiles, listLibraries } from './defining-files.ts';
+import { runTrial } from '../trial.ts';
 
 /**
  * The inputs that must not change before `--resume`, each with the reason to print if it has. The first change is
@@ -79,8 +79,8 @@ async function listStartedBinaries(setup: Setup, signal: AbortSignal): Promise<r
   if (system.kind !== 'store') return [];
   const completed = (): Test => planCalibration(setup, setup.request.nodeCount ?? system.nodeCount ?? 3, 1);
   using grace = new GracePeriod(signal, system);
-  const settings = { ...unsavedRun, test: completed(), completed, environment: grace.cuttingOff, signal };
+  const settings = { test: completed(), completed, environment: grace.cuttingOff, signal };
   // If the store does not start, the first seed reports that, with its logs.
-  const finished = await run({ ...settings, hashesBinaries: true }).catch(() => null);
+  const finished = await runTrial({ ...settings, hashesBinaries: true }).catch(() => null);
   return finished?.report.versions.binaries ?? [];
 }

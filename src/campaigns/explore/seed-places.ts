@@ -1,9 +1,8 @@
 /**
  * Chooses where each seed of the workload `commands` runs. There are two places: isolated processes, which run the
  * store in real time, and the simulation. Isolated processes are cheaper, so a seed uses them if they support its
- * faults and options.
+ * faults and options. The choice depends only on the seed and on the store, and never on the machine's load.
  */
-import { availableParallelism } from 'node:os';
 import { UnsupportedError, UsageError, messageOf } from '../../core/errors.ts';
 import { provideImages } from '../../environments/simulation/server/container/store-images.ts';
 import { projectOf } from '../../protocol/store-accessors.ts';
@@ -12,25 +11,21 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import { type Test, systemOptionsOf } from '../../run/plan/plan.ts';
 import { note } from '../events.ts';
 import { type Setup, planTest } from '../run-test.ts';
-import { isConclusive, isFailing, isStopped } from '../seed-result.ts';
+import { isFailing, isStopped } from '../seed-result.ts';
 import type { PlannedRun } from '../seeds/seed-job.ts';
 import type { Run } from '../seeds/seed-pool.ts';
-import {
-  type ConfirmationOptions,
-  Confirmations,
-  type IsolatedRun,
-  type PlacedResult,
-  orUsageError,
-} from './confirmations.ts';
-import { isOnlyShort } from './seed-sizes.ts';
 import { simulatedNemeses } from './tables/command-seeds.ts';
+import { type ControlOptions, ControlRuns, type IsolatedRun, type PlacedResult, orUsageError } from './control-runs.ts';
+import { seeded } from '../../core/random.ts';
+import { weigh } from '../../run/judge/evidence.ts';
+import { EarlySimulation } from './early-simulation.ts';
 
 /**
- * The maximum fraction of CPU time for runs whose faults need the simulation, such as a power loss. One simulated run can
- * cost as much as twenty runs on isolated processes. While the search is over this limit, new runs omit such faults,
- * unless the user has named them in `--nemesis`.
+ * The fraction of the seeds that keep a drawn fault that needs the simulation, such as a power loss. The other seeds omit
+ * such faults, unless the user has named them in `--nemesis`. One simulated run can cost as much as twenty runs on isolated
+ * processes.
  */
-const simulatedShare = 0.15;
+const simulatedShare = 0.125;
 
 /**
  * The default `--nemesis-interval` on isolated processes, in seconds. It is long enough for a typical failover, but no
@@ -38,157 +33,93 @@ const simulatedShare = 0.15;
  */
 const longFaultTime = 2;
 
-/**
- * Decides whether the search should keep using an environment (the simulation or isolated processes). It counts verdicts
- * and misses. A miss is a run that reached no verdict in this environment, but reached one when retried in the other.
- */
-class Reliability {
-  readonly #toleratedMisses: number;
-  #verdicts = 0;
-  #misses = 0;
+type Place = 'isolated' | 'simulated';
 
-  /**
-   * The search stops using the environment once it has had more than `toleratedMisses` misses, and more misses than runs
-   * with a verdict.
-   */
-  constructor(toleratedMisses: number) {
-    this.#toleratedMisses = toleratedMisses;
-  }
-
-  get isUsable(): boolean {
-    return this.#misses <= Math.max(this.#toleratedMisses, this.#verdicts);
-  }
-
-  get hasVerdict(): boolean {
-    return this.#verdicts > 0;
-  }
-
-  get hasMiss(): boolean {
-    return this.#misses > 0;
-  }
-
-  addVerdict(): void {
-    if (this.isUsable) this.#verdicts++;
-  }
-
-  /**
-   * Counts a seed that got no verdict in this environment, such as the simulation, but got one in the other, such as
-   * isolated processes. Returns true if the search now stops using this environment.
-   */
-  addMiss(): boolean {
-    const wasUsable = this.isUsable;
-    this.#misses++;
-    return wasUsable && !this.isUsable;
-  }
-}
-
-/** Measures the time of the simulated seeds, each of which occupies one core. */
-class SimulatedTime {
-  readonly #cores: number;
-  readonly #startedAt = performance.now();
-  #spentMs = 0;
-  #running = 0;
-
-  constructor(cores: number) {
-    this.#cores = cores;
-  }
-
-  get hasRoom(): boolean {
-    const allowed = simulatedShare * this.#cores;
-    return this.#running < allowed && this.#spentMs <= allowed * (performance.now() - this.#startedAt);
-  }
-
-  /** Starts timing one simulated run. Dispose of the returned object when the run ends. */
-  start(): Disposable {
-    const startedAt = performance.now();
-    this.#running++;
-    return {
-      [Symbol.dispose]: () => {
-        this.#running--;
-        this.#spentMs += performance.now() - startedAt;
-      },
-    };
-  }
-}
+const onlyPlaceNotes: { readonly [Lost in Place]: string } = {
+  isolated: 'The search goes on in simulation, which is slower, because isolated processes could not run the store:',
+  simulated:
+    'The search goes on with isolated processes only, so it has no power losses, partitions or exact replays. The simulation could not run the store:',
+};
 
 export class SeedPlaces {
   readonly #setup: Setup;
   readonly #signal: AbortSignal;
-  /**
-   * Tracks whether isolated processes work for this store. One miss is tolerated, because the machine may have been
-   * busy.
-   */
-  readonly #isolation = new Reliability(1);
-  readonly #simulation = new Reliability(0);
-  readonly #confirmations: Confirmations;
-  readonly #simulatedTime: SimulatedTime;
+  /** Whether the store runs in each place. One seed that ran there outweighs any number of refusals. */
+  readonly #runsIn = new Map<Place, boolean>();
+  readonly #controls: ControlRuns;
+  readonly #early: EarlySimulation;
 
-  constructor(options: Omit<ConfirmationOptions, 'maySimulate'>) {
+  constructor(options: Omit<ControlOptions, 'maySimulate'>) {
     this.#setup = options.setup;
     this.#signal = options.signal;
-    this.#simulatedTime = new SimulatedTime(Math.min(options.maxCores ?? Infinity, availableParallelism()));
-    this.#confirmations = new Confirmations({ ...options, maySimulate: () => this.#simulation.isUsable });
+    this.#controls = new ControlRuns({ ...options, maySimulate: () => this.#mayUse('simulated') });
+    this.#early = new EarlySimulation(options);
   }
 
   get suspected(): number {
-    return this.#confirmations.pending;
+    return this.#controls.pending;
   }
 
-  /**
-   * Runs a seed on isolated processes if possible, and otherwise in simulation. If the seed gets no verdict in one of
-   * these environments, it may be retried in the other.
-   */
+  /** Runs a seed in its place. If the store cannot run there, tries the other place. */
   async run(planned: PlannedRun, run: Run): Promise<PlacedResult> {
-    const plain = withoutSimulatedFaults(planned);
-    const needsSimulation = plain.request.nemesis?.join() !== planned.request.nemesis?.join();
-    const keepsFaults = needsSimulation && this.#simulation.isUsable && this.#simulatedTime.hasRoom;
-    using _ = keepsFaults ? this.#simulatedTime.start() : null;
-    const own = keepsFaults ? planned : plain;
-    const isolated = this.#isolation.isUsable ? await this.#isolate(own) : null;
-    if (isolated === null) return await this.#simulateFirst(planned, run);
-    const first = await orUsageError(this.#screen(isolated, run));
-    if (!(first instanceof Error) && isDecided(first)) return first;
-    if (!this.#simulation.isUsable) return orThrow(first);
-    const second = await this.#simulate(planned, run);
-    if (!isDecided(second)) return second;
-    const isFirstMiss = !this.#isolation.hasMiss;
-    const why = `because isolated processes gave no verdict. ${explain(first)}`;
-    if (this.#isolation.addMiss())
-      note(this.#setup.observer, `The search goes on in simulation, which is slower, ${why}`);
-    else if (isFirstMiss) note(this.#setup.observer, `Seed ${planned.request.seed} ran again in simulation, ${why}`);
+    const keepsFaults = this.#mayUse('simulated') && seeded(planned.request.seed).fork('place').chance(simulatedShare);
+    const own = keepsFaults ? planned : withoutSimulatedFaults(planned);
+    const isolated = this.#mayUse('isolated') ? await this.#isolate(own) : null;
+    const place = isolated === null ? 'simulated' : 'isolated';
+    const first = await orUsageError(isolated === null ? this.#simulate(planned, run) : this.#runIsolated(isolated, run));
+    const placed = this.#isRefusal(place, first) ? await this.#runElsewhere(place, planned, first, run) : orThrow(first);
+    this.#controls.add(placed.result);
+    return placed;
+  }
+
+  #mayUse(place: Place): boolean {
+    return this.#runsIn.get(place) !== false;
+  }
+
+  /** Whether the place could not run the store. If it could, remembers that. */
+  #isRefusal(place: Place, placed: PlacedResult | UsageError): boolean {
+    // Once the simulation has run the store, a later stop may be a real bug, such as an endless loop.
+    if (place === 'simulated' && this.#runsIn.get(place) === true) return false;
+    if (placed instanceof Error) return place === 'isolated' || placed instanceof UnsupportedError;
+    const { result } = placed;
+    const isRefusal =
+      isStopped(result) &&
+      (place === 'isolated' ? weigh(result) === 'too-little' : Object.keys(result.proven).length === 0);
+    if (!isRefusal) this.#runsIn.set(place, true);
+    return isRefusal;
+  }
+
+  /** Runs a seed that the place `refusing` could not run. Returns `first`, or throws it, if the other place cannot either. */
+  async #runElsewhere(refusing: Place, planned: PlannedRun, first: PlacedResult | UsageError, run: Run) {
+    const other = refusing === 'isolated' ? 'simulated' : 'isolated';
+    const isolated = other === 'isolated' ? await this.#isolate(withoutSimulatedFaults(planned)) : undefined;
+    if (!this.#mayUse(other) || isolated === null) return orThrow(first);
+    const second = await orUsageError(isolated ? this.#runIsolated(isolated, run) : this.#simulate(planned, run));
+    if (second instanceof Error || this.#isRefusal(other, second)) return orThrow(first);
+    const { observer } = this.#setup;
+    if (this.#runsIn.get(refusing) === true)
+      note(observer, `Seed ${planned.request.seed} ran again in simulation. ${explain(first)}`);
+    else if (this.#mayUse(refusing)) note(observer, `${onlyPlaceNotes[refusing]} ${explain(first)}`);
+    this.#runsIn.getOrInsert(refusing, false);
     return second;
   }
 
   async #simulate(planned: PlannedRun, run: Run): Promise<PlacedResult> {
     const { request } = planned;
     const { script, ...result } = await run({ ...planned, reportsHang: true });
-    if (isDecided({ result })) this.#simulation.addVerdict();
-    this.#confirmations.add(result);
-    if (script === undefined || !this.#isolation.isUsable) return { result, request };
+    if (script === undefined || !this.#mayUse('isolated')) return { result, request };
     const isolated = await this.#isolate({ ...planned, request: { ...request, nemesis: ['none'] } });
-    const placed = isolated && (await this.#confirmations.confirm(isolated, result, script, run));
+    const placed = isolated && (await this.#controls.decide(isolated, result, script, run));
     return placed !== null && isFailing(placed.result) ? { ...placed, screened: request } : { result, request };
   }
 
-  async #simulateFirst(planned: PlannedRun, run: Run): Promise<PlacedResult> {
-    const first = await orUsageError(this.#simulate(planned, run));
-    // Retry on isolated processes only if the simulation seems unable to run this store. If an earlier simulated run
-    // reached a verdict, the simulation works, and this run may have hit a real bug.
-    const isRefused =
-      !this.#simulation.hasVerdict &&
-      (first instanceof Error
-        ? first instanceof UnsupportedError
-        : isStopped(first.result) && Object.keys(first.result.proven).length === 0);
-    const isolated =
-      isRefused && this.#isolation.isUsable ? await this.#isolate(withoutSimulatedFaults(planned)) : null;
-    const second = isolated && (await orUsageError(this.#screen(isolated, run)));
-    if (second === null || second instanceof Error || !isDecided(second)) return orThrow(first);
-    if (this.#simulation.addMiss())
-      note(
-        this.#setup.observer,
-        `The search goes on with isolated processes only, so it has no power losses, partitions or exact replays. The simulation could not run the store: ${explain(first)}`,
-      );
-    return second;
+  async #runIsolated(isolated: IsolatedRun, run: Run): Promise<PlacedResult> {
+    const planned = { ...isolated, isolation: { ...isolated.isolation, screening: this.#controls.screening } };
+    const placed = this.#mayUse('simulated')
+      ? await this.#early.run(planned, run)
+      : { result: await run(planned), request: planned.request };
+    const { script, ...result } = placed.result;
+    return script === undefined ? placed : await this.#controls.decide(planned, result, script, run);
   }
 
   /** Converts a planned run to one on isolated processes. Returns null if the seed needs the simulation. */
@@ -212,27 +143,7 @@ export class SeedPlaces {
       throw error;
     }
   }
-
-  async #screen(planned: IsolatedRun, run: Run): Promise<PlacedResult> {
-    const screened = { ...planned, isolation: { ...planned.isolation, screening: this.#confirmations.screening } };
-    const { script, ...result } = await run(screened);
-    if (isDecided({ result })) this.#isolation.addVerdict();
-    if (script === undefined) return { result, request: planned.request };
-    return await this.#confirmations.confirm(screened, result, script, run);
-  }
 }
-
-/**
- * Whether a result is final, so that the seed is not retried in another environment. Two kinds of inconclusive result
- * are final too. If the seed was too short, a retry would not help. If it showed a failure that could not be confirmed,
- * or a refusal that only a race gives, a passing retry would hide that.
- */
-const isDecided = ({ result, screened }: Pick<PlacedResult, 'result' | 'screened'>): boolean =>
-  screened !== undefined ||
-  isConclusive(result) ||
-  isOnlyShort(result) ||
-  result.commandTally?.hasRaceRefusal === true ||
-  result.cutAt !== undefined;
 
 /** Removes the nemeses that need the simulation (`power` and `partition`), unless the user has asked for them by name. */
 function withoutSimulatedFaults({ request, ...planned }: PlannedRun): PlannedRun {

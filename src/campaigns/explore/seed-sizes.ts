@@ -9,6 +9,7 @@ import { lastScenarioPaces } from '../../run/schedule/failovers/plan.ts';
 import { rounded } from '../calibration/calibration.ts';
 import { type SeedResult, isConclusive } from '../seed-result.ts';
 import { seedsPerMachine } from './exploration.ts';
+import { weigh } from '../../run/judge/evidence.ts';
 
 const small = 0.3;
 const firstSmallSeeds = 6;
@@ -59,11 +60,11 @@ const enoughCommands = 'enough commands and comparisons';
 const chanceGoals: ReadonlySet<string> = new Set(['faults happened', 'admin calls succeeded']);
 
 /** Whether the seed is inconclusive only because it had too few commands or faults. */
-export const isOnlyShort = ({ kind, cause, coverage, commandTally, refusedToStart }: SeedResult): boolean =>
-  kind === 'inconclusive' &&
-  refusedToStart === undefined &&
-  (cause?.kind === 'coverage' || commandTally?.isShort === true) &&
-  coverage.every(({ name, met }) => met || chanceGoals.has(name));
+const isOnlyShort = (result: SeedResult): boolean =>
+  weigh(result) === 'too-little' &&
+  result.refusedToStart === undefined &&
+  (result.cause?.kind === 'coverage' || result.commandTally?.isShort === true) &&
+  result.coverage.every(({ name, met }) => met || chanceGoals.has(name));
 
 /**
  * Lets a shortened run (`isSmall`) pass if it was inconclusive only because it had too few commands or faults. The search

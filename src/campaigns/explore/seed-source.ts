@@ -11,12 +11,13 @@ import type { PlannedRun } from '../seeds/seed-job.ts';
 import type { Run, RunnerOptions } from '../seeds/seed-pool.ts';
 import { AvoidedCommands } from './avoided-commands.ts';
 import type { SearchMemory } from './checkpoint.ts';
-import type { PlacedResult } from './confirmations.ts';
+import type { PlacedResult } from './control-runs.ts';
 import { type CrashCases, requestOfCase, withCase } from './crash-cases.ts';
 import { planFollowUp } from './follow-ups.ts';
 import type { Swarm } from './seed-draws.ts';
 import type { SeedPlaces } from './seed-places.ts';
 import { judgeSize } from './seed-sizes.ts';
+import { hasSeen } from '../../run/judge/evidence.ts';
 
 export interface SourceOptions {
   readonly swarm: Swarm;
@@ -48,17 +49,12 @@ export interface SourceOptions {
 
 /**
  * Whether to discard a run that ended early because `--for` expired. For example, a run that ended before its first fault
- * has tested nothing. A run is kept if a node was stuck in a busy loop or made an unsupported system call, because more
- * time would not have helped. So is a run with a refusal that only a race gives.
+ * has tested nothing. A run that had to stop for another reason is kept, because more time would not have helped.
  */
 const isSpoiledByCut = (result: SeedResult): boolean =>
   result.kind === 'valid'
     ? result.nemeses.length > 0 && Object.keys(result.proven).length === 0
-    : result.kind === 'inconclusive' &&
-      !isConclusive(result) &&
-      !isStopped(result) &&
-      result.commandTally?.hasRaceRefusal !== true &&
-      result.cause?.kind !== 'refused-calls';
+    : !isConclusive(result) && !isStopped(result);
 
 export class SeedSource {
   readonly avoided: AvoidedCommands;
@@ -92,7 +88,7 @@ export class SeedSource {
 
   /**
    * Returns the request of the run that produced the seed's result. If the seed ran twice, for example to confirm a
-   * failure, this may differ from the request that it first drew. Use this request to save or shrink a failure.
+   * hang, this may differ from the request that it first drew. Use this request to save or shrink a failure.
    */
   readonly requestFor = (seed: number): PlanRequest =>
     this.#options.memory.requests.get(seed)?.request ?? this.#draw(seed);
@@ -159,16 +155,16 @@ export class SeedSource {
 
   /**
    * Runs a seed. If it nearly showed a bug, runs it again with an ending that may expose the bug, such as earlier final
-   * reads (see follow-ups.ts). Returns the second run's result if that run failed, and otherwise the first run's result.
+   * reads (see follow-ups.ts). Returns the second run's result if that run has seen a possible failure, and otherwise the first run's result.
    */
   async #runWithFollowUp(planned: PlannedRun, run: Run): Promise<PlacedResult> {
     const { isSupervised, allowsTours = false } = this.#options;
     const own = await this.#runOnce(planned, run);
-    const mayFollow = isSupervised === true && !isFailing(own.result) && own.result.cutAt === undefined;
+    const mayFollow = isSupervised === true && !hasSeen(own.result) && own.result.cutAt === undefined;
     const request = mayFollow ? planFollowUp(planned.request, own.result, allowsTours) : null;
     if (request === null) return own;
     const result = await run({ ...planned, request });
-    return isFailing(result) ? { result, request } : own;
+    return hasSeen(result) ? { result, request } : own;
   }
 
   async #runOnce(planned: PlannedRun, run: Run): Promise<PlacedResult> {

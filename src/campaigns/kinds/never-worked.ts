@@ -3,10 +3,10 @@ import { toOutcome } from '../../run/judge/verdict/outcome.ts';
 import { printable } from 'knossos-ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import { run } from '../../run/run.ts';
 import { drawLiveness } from '../calibration/recovery-time.ts';
-import { type Setup, planTest, runTest, unsavedRun } from '../run-test.ts';
+import { type Setup, planTest, runTest } from '../run-test.ts';
 import type { Preparation } from './kind.ts';
+import { runTrial } from '../trial.ts';
 
 /** Returns a request without faults that gives a slow program time to start and to reply. */
 function faultFreeRequest({ request, measured }: Preparation): PlanRequest {
@@ -41,8 +41,7 @@ export async function checkNeverWorked(
   const plan = (request: PlanRequest) => planTest({ ...setup, request }, request.seed);
   const test = plan(drawLiveness(base, faultFree, plan(faultFree), { ...measured, failsOver: false }));
   const served = new AbortController();
-  const { report } = await run({
-    ...unsavedRun,
+  const { report } = await runTrial({
     test,
     environment: setup.chosen.environment,
     signal: AbortSignal.any([signal, served.signal]),

@@ -11,7 +11,6 @@ import { realTimeCommand } from '../../run/plan/command.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { longestTimeout } from '../../run/plan/options.ts';
 import { type Test, faultNemesisNames } from '../../run/plan/plan.ts';
-import { run } from '../../run/run.ts';
 import {
   type Calibration,
   defaultTimeout,
@@ -28,9 +27,10 @@ import { describeRecoveryTime } from '../calibration/recovery-time.ts';
 import { userSettings } from '../request.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { programName } from '../installation.ts';
-import { type Setup, planTest, unsavedRun } from '../run-test.ts';
+import { type Setup, planTest } from '../run-test.ts';
 import type { Kind, Preparation } from './kind.ts';
 import { checkNeverWorked } from './never-worked.ts';
+import { runTrial } from '../trial.ts';
 
 export const program: Kind = {
   seeds: { explore: 200, matrix: 3 },
@@ -86,7 +86,7 @@ async function measure(setup: Setup, test: Test, signal: AbortSignal): Promise<C
     // The failovers may have delayed every call, so a program that seems slow is also measured without faults.
     const seemsSlow = findings.length === 0 && measureBestLatency([history]) > milliseconds(maxLatency);
     const short = { ...test, plan: { ...test.plan, timeLimit: faultFreeTime } };
-    const more = seemsSlow && !signal.aborted ? [await run({ ...unsavedRun, test: short, environment, signal })] : [];
+    const more = seemsSlow && !signal.aborted ? [await runTrial({ test: short, environment, signal })] : [];
     const period = findTimerPeriod(messages, test.plan.nodes);
     // A lin-kv program probably elects a leader, even if none was recognized. `period` might then be the heartbeat
     // interval, which is too short as an estimate of the timeout. So also measure the first election timeout.

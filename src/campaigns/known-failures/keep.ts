@@ -5,7 +5,7 @@ import { summarizeRun } from '../../../reports/rows/summary.ts';
 import { UsageError, ignoreErrors } from '../../core/errors.ts';
 import { currentFormat } from '../../core/file-format.ts';
 import { areAllAmong, distinctSymptoms, omitAlias } from '../../report/failure-symptom.ts';
-import { listSymptoms } from '../../run/facts/failure-identity.ts';
+import { listFailures } from '../../run/facts/failure-identity.ts';
 import { scriptIn } from '../../run/plan/plan.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
 import { listEntries, runFolders } from '../../run/results/run-folders.ts';
@@ -42,11 +42,12 @@ export function readSymptoms(path: string): SavedSymptoms {
     throw new UsageError(
       `${path} has no readable results.json, so its symptoms are unknown. Replay it first, and keep that run.`,
     );
-  if (report.outcome.exitCode !== 1)
+  const symptoms = report.outcome.exitCode === 1 ? listFailures(report) : report.symptoms;
+  if (symptoms === undefined)
     throw new UsageError(
       `${path} did not fail, so there is nothing to keep. To list the failed runs: ${programName()} runs --verdict failed`,
     );
-  return { tested: toTested(report.plan, summarizeRun(report).set), symptoms: listSymptoms(report) };
+  return { tested: toTested(report.plan, summarizeRun(report).set), symptoms: distinctSymptoms(symptoms) };
 }
 
 /** Returns the entry with the run's symptoms added. It is new unless `name` is that of an existing entry. */
@@ -117,7 +118,7 @@ export function withScript(entry: Entry, runFolder: string, measured?: MeasuredR
   );
   return {
     ...entry,
-    script: { file, symptoms: distinctSymptoms([...listSymptoms(report), ...(measured?.symptoms ?? [])]) },
+    script: { file, symptoms: distinctSymptoms([...listFailures(report), ...(measured?.symptoms ?? [])]) },
   };
 }
 

@@ -10,7 +10,6 @@ import { type PlanRequest, expand } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { primaryCutOff, withConfinedClients } from '../../run/plan/situations.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import { run } from '../../run/run.ts';
 import { isFailing } from '../seed-result.ts';
 import {
   type MeasurePlan,
@@ -21,6 +20,7 @@ import {
   listOptionSets,
 } from './measure.ts';
 import { ownedBy } from '../../core/options/settings.ts';
+import { runTrial } from '../trial.ts';
 
 /** The settings of the runs, which the page lists. Times are in seconds, except `linkDelay`. */
 export const capConditions = {
@@ -133,7 +133,7 @@ const withoutOperations = (test: Test): Test => ({
 });
 
 const execute = ({ environment, signal }: MeasurePlan, test: Test): Promise<FinishedRun> =>
-  run({
+  runTrial({
     test,
     environment: withConfinedClients(environment),
     resultsFolder: null,

@@ -19,10 +19,10 @@ import { type OptionSet, systemOptionSets, withFallbacks, workloadFallbacks } fr
 import { minorityAway, noMajority, oneDown } from '../../run/plan/situations.ts';
 import { restrictTo, unsupported } from '../../run/plan/workload-support.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import { run } from '../../run/run.ts';
 import type { RunSettings } from '../../run/settings.ts';
 import { isFailing } from '../seed-result.ts';
 import { ownedBy } from '../../core/options/settings.ts';
+import { runTrial } from '../trial.ts';
 
 /** The settings shared by all runs. The generated page lists them. */
 export const conditions = {
@@ -161,7 +161,7 @@ function runOne(
   const nemeses = nemesis === null ? catalogue.nemeses : { [nemesis.name]: nemesis };
   const test = expand(request, { ...environment, reason }, { ...catalogue, nemeses });
   const limits = { ...defaultCheckLimits, workers: 0 };
-  return run({ test, environment, resultsFolder: null, version: '', program: '', limits, signal });
+  return runTrial({ test, environment, resultsFolder: null, version: '', program: '', limits, signal });
 }
 
 /**

@@ -6,10 +6,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type CurrentFormat, currentFormat } from '../../core/file-format.ts';
 import { seedRange } from '../../run/plan/shard.ts';
-import { type SeedTotals, mergeTotals, emptyTotals } from '../seeds/seed-totals.ts';
+import { type SeedTotals, emptyTotals, listSeenSeeds, mergeTotals } from '../seeds/seed-totals.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';
 import { upgraded } from '../../stored/format.ts';
-import { upgradeShard } from '../../stored/shard.ts';
+import { addUnexplained, upgradeShard } from '../../stored/shard.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Shard } from '../../report/run-summary.ts';
 import type { SweepResults } from '../sweep/results.ts';
@@ -42,7 +42,7 @@ export interface ShardResult {
   readonly neverWorked?: RunReport['outcome'] | undefined;
   /** Set for a sweep, which has no seeds. */
   readonly sweep?: SweepResults;
-  /** The commands that repeat the failures, by seed. */
+  /** The commands that repeat the failures and the unexplained observations, by seed. */
   readonly commands: { readonly [seed: string]: string };
 }
 
@@ -60,7 +60,7 @@ export function readShardResult(store: string, record: string): ShardResult | nu
   const path = resultPath(store, record);
   if (!existsSync(path)) return null;
   try {
-    const content = upgraded(JSON.parse(readFileSync(path, 'utf8')), path, upgradeShard);
+    const content = upgraded(JSON.parse(readFileSync(path, 'utf8')), path, upgradeShard, addUnexplained);
     const part = content as (ShardResult & { readonly schema?: CurrentFormat }) | null;
     return part?.schema === currentFormat ? part : null;
   } catch (cause) {
@@ -93,10 +93,9 @@ export function mergeShardResults(parts: Iterable<ShardResult>): MergedResults {
   let seconds = 0;
   const commands: Record<string, string> = {};
   for (const part of parts) {
-    const known = totals.failures.length;
     totals = mergeTotals(totals, part.totals);
     seconds += part.seconds;
-    for (const { seed } of totals.failures.slice(known)) commands[seed] = part.commands[seed] ?? '';
+    for (const seed of listSeenSeeds(totals)) commands[seed] ??= part.commands[seed] ?? '';
     if (!part.keepGoing && totals.failures.length > 0) break;
   }
   return { totals, seconds, commands };

@@ -7,8 +7,8 @@ import { type Duration, nanoseconds } from '../../core/time.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import { run } from '../../run/run.ts';
 import { savingSettings } from '../run-test.ts';
+import { runTrial } from '../trial.ts';
 
 /**
  * Returns a run's step count and the times of its history events, for comparing two runs. It omits the contents of
@@ -25,7 +25,7 @@ export async function dependsOnClockReads(test: Test, finished: FinishedRun, sig
   const repeats = async (wallShift: Duration): Promise<boolean> => {
     const environment = simulation({ wallShift, cutOff: signal });
     const settings = { ...savingSettings({ store: '' }), resultsFolder: null, test, environment, signal };
-    return timingOf(await run(settings)) === timingOf(finished);
+    return timingOf(await runTrial(settings)) === timingOf(finished);
   };
   return !(await repeats(nanoseconds(1000))) && (await repeats(nanoseconds(0))) && !signal.aborted;
 }

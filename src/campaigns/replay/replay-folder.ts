@@ -12,7 +12,6 @@ import type { RunSummary } from '../../report/run-summary.ts';
 import { identifyRun } from '../../../reports/rows/summary.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { quote } from '../../run/plan/command.ts';
-import { run } from '../../run/run.ts';
 import { type Observer, note } from '../events.ts';
 import { writeFailureFile } from '../failure-file.ts';
 import { GracePeriod } from '../grace-period.ts';
@@ -27,6 +26,7 @@ import { type SavedRun, resolveSaved } from '../saved-runs/saved-run.ts';
 import { errorRow } from '../seeds/campaign-row.ts';
 import type { ScriptReplay } from '../trials/replay-script.ts';
 import { repeatRealScript } from './replay-real.ts';
+import { runTrial } from '../trial.ts';
 
 /** A known failure and its loaded script. `saved` is an error message if the script or its system failed to load. */
 export interface OpenedEntry {
@@ -125,7 +125,7 @@ async function save(
   const test = resolveSaved({ ...saved, plan: { ...saved.plan, shrunk } });
   using grace = new GracePeriod(signal, test.system);
   const finished = traitsOf(test.plan.environment).isDeterministic
-    ? await run({ ...savingSettings(saved), environment: grace.cuttingOff, test, signal })
+    ? await runTrial({ ...savingSettings(saved), environment: grace.cuttingOff, test, signal })
     : await repeatRealScript({ ...saved, plan: test.plan }, { pull: configuredPull() }, observer, signal).then(
         ({ shown }) => shown,
       );

@@ -6,15 +6,18 @@ import { resolve } from '../../run/plan/expand.ts';
 import { loadOf } from '../../run/plan/load.ts';
 import { type RunPlan, hasFixedFaults, scriptIn } from '../../run/plan/plan.ts';
 import { discardRun } from '../../run/results/old-runs.ts';
-import { type Repetitions, countRunsToRuleOut, repeatUntilFailure } from '../trials/real-script.ts';
+import { type Repetitions, countNeededPasses, repeatUntilFailure } from '../trials/real-script.ts';
 import { unlessAborted } from '../environments.ts';
 import { type Observer, note } from '../events.ts';
 import type { ReplayOptions } from '../options.ts';
-import { type Failure, findFailure, showsFailure } from '../trials/failure.ts';
 import { type RecordedSchedule, withSchedule } from '../saved-runs/fault-schedule.ts';
 import { readFaultSchedule, rerun, scheduleFile } from '../saved-runs/real-runs.ts';
 import { reopenEnvironment } from '../reopen-environment.ts';
 import { type SavedRun, resolveSaved } from '../saved-runs/saved-run.ts';
+import type { Trial } from '../trial.ts';
+import { findRace } from '../trials/race-script.ts';
+import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import { findFailure } from '../../run/facts/failure-identity.ts';
 
 export interface ReplayedRun {
   /** Null if the run could not be saved. */
@@ -27,7 +30,7 @@ export interface ReplayedRun {
 /** The output of `--json`. */
 export interface ReplaySummary {
   /** The failure of the original run. Null if it did not fail. */
-  readonly failure: Failure | null;
+  readonly failure: FailureSymptom | null;
   readonly requested: number;
   readonly recurred: number;
   readonly runs: readonly ReplayedRun[];
@@ -39,7 +42,7 @@ export type RealReplayEvent =
   | {
       readonly type: 'planned';
       readonly schedule: RecordedSchedule;
-      readonly failure: Failure | null;
+      readonly failure: FailureSymptom | null;
       /**
        * True if the replay runs the original seed again. False if it injects the recorded faults at their recorded
        * times.
@@ -47,7 +50,7 @@ export type RealReplayEvent =
       readonly repeatsSeed: boolean;
     }
   /** `number` counts from 1. */
-  | { readonly type: 'replayed'; readonly number: number; readonly run: ReplayedRun; readonly failure: Failure | null };
+  | { readonly type: 'replayed'; readonly number: number; readonly run: ReplayedRun; readonly failure: FailureSymptom | null };
 
 export interface RealReplay {
   readonly kind: 'real';
@@ -56,7 +59,7 @@ export interface RealReplay {
   readonly shown: Pick<FinishedRun, 'report' | 'folder'> | null;
 }
 
-function planFaults(saved: SavedRun, failure: Failure | null, observer: Observer<RealReplayEvent>): RunPlan {
+function planFaults(saved: SavedRun, failure: FailureSymptom | null, observer: Observer<RealReplayEvent>): RunPlan {
   const schedule = readFaultSchedule(saved);
   // A workload such as `commands` triggers each fault itself, between its commands. The recorded fault times would not
   // line up with the commands of a new run. So run the same seed again, which picks the same faults.
@@ -72,8 +75,9 @@ export async function replayRealScript(
   signal: AbortSignal,
 ): Promise<FinishedRun> {
   const { plan } = resolveSaved(saved);
-  const limit = pluralize(countRunsToRuleOut(scriptIn(plan)?.rate), 'time');
-  note(observer, `Replaying the script on real nodes (${plan.environment}) until it fails, at most ${limit}.`);
+  const race = findRace(plan);
+  const limit = pluralize(race?.runs ?? countNeededPasses(plan), 'time');
+  note(observer, `Replaying the ${race ? 'race' : 'script'} on real nodes (${plan.environment}) until it fails, at most ${limit}.`);
   const { shown, account } = await repeatRealScript({ ...saved, plan }, options, observer, signal);
   await observer.writeReports(shown, 'result');
   if (account !== undefined) note(observer, account);
@@ -89,11 +93,11 @@ export async function repeatRealScript(
   options: { readonly pull?: string | undefined },
   observer: Observer,
   signal: AbortSignal,
-): Promise<Repetitions<FinishedRun>> {
+): Promise<Repetitions> {
   const { plan } = saved;
   const chosen = await reopenEnvironment(saved, options, observer, signal);
-  let previous: FinishedRun | undefined;
-  const runOnce = async (): Promise<FinishedRun> => {
+  let previous: Trial | undefined;
+  const runOnce = async (): Promise<Trial> => {
     if (previous?.folder) discardRun(saved.store, previous.folder);
     return (previous = await rerun({ saved, chosen, plan, resultsFolder: saved.store, observer }, signal));
   };
@@ -114,7 +118,7 @@ export async function replayOnRealNodes(
   const firstByExitCode = new Map<number, RealReplay['shown']>();
   while (runs.length < repeat && !signal.aborted) {
     const finished = await unlessAborted(
-      rerun({ saved, chosen, plan, resultsFolder: saved.store, observer }, signal),
+      rerun({ saved, chosen, plan, resultsFolder: saved.store, observer, expects: failure }, signal),
       signal,
     );
     if (finished === null) break;
@@ -123,7 +127,7 @@ export async function replayOnRealNodes(
     if (saveError !== null) note(observer, `The run could not be saved: ${saveError}`);
     // An interrupted run did not inject all faults, so it counts only if it failed anyway.
     if (signal.aborted && report.outcome.exitCode !== 1) break;
-    const run = toReplayedRun(finished, failure);
+    const run = { folder: folder?.path ?? null, recurred: finished.verdict === 'recurred', outcome: report.outcome };
     runs.push(run);
     if (!firstByExitCode.has(report.outcome.exitCode)) firstByExitCode.set(report.outcome.exitCode, { report, folder });
     observer.emit({ type: 'replayed', number: runs.length, run, failure });
@@ -132,16 +136,10 @@ export async function replayOnRealNodes(
   return { kind: 'real', summary, shown: firstByExitCode.get(summary.exitCode) ?? null };
 }
 
-const toReplayedRun = ({ report, folder }: FinishedRun, failure: Failure | null): ReplayedRun => ({
-  folder: folder?.path ?? null,
-  recurred: failure !== null && showsFailure(report, failure),
-  outcome: report.outcome,
-});
-
 export function summarizeReplay(
   runs: readonly ReplayedRun[],
   requested: number,
-  failure: Failure | null,
+  failure: FailureSymptom | null,
 ): ReplaySummary {
   const countExits = (code: number): number => runs.filter(({ outcome }) => outcome.exitCode === code).length;
   const failed = countExits(1);

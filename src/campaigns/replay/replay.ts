@@ -5,7 +5,6 @@ import type { RunReport } from '../../report/run-report.ts';
 import { checkSeedRepeated } from '../../run/judge/coverage/script-coverage.ts';
 import { type RunPlan, type Test, hasFixedFaults, scriptIn } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import { run } from '../../run/run.ts';
 import { hasFailedBefore } from '../../run/script/recorded-failure.ts';
 import { ScriptRecorder } from '../../run/script/recorder.ts';
 import { type Observer, note } from '../events.ts';
@@ -17,8 +16,12 @@ import { dependsOnClockReads } from './clock-seed.ts';
 import type { SavedCore } from './debug.ts';
 import { writeScript } from './record-script.ts';
 import type { RealReplay, RealReplayEvent } from './replay-real.ts';
-import { type SavedRun, findOriginal, resolveSaved } from '../saved-runs/saved-run.ts';
+import { type SavedRun, findOriginal, readRecorded, resolveSaved } from '../saved-runs/saved-run.ts';
 import { type Retries, retryScript } from '../trials/retries.ts';
+import { findRace, readRace } from '../trials/race-script.ts';
+import { withOwnNemeses } from '../trials/candidate.ts';
+import { scriptedPlan } from '../trials/edits.ts';
+import { runTrial } from '../trial.ts';
 
 export type ReplayEvent =
   | RealReplayEvent
@@ -46,6 +49,15 @@ export type ReplayResult = { readonly kind: 'run'; readonly run: FinishedRun } |
 export const hasOneResult = (plan: RunPlan, repeat: number): boolean =>
   traitsOf(plan.environment).isDeterministic || (scriptIn(plan) !== undefined && repeat === 1);
 
+/** Replaces the plan of a run on real nodes by the script of its failed race, if it has one. */
+export function withOnlyRace(saved: SavedRun): SavedRun {
+  const { plan, report } = saved;
+  const isSeed = !traitsOf(plan.environment).isDeterministic && scriptIn(plan) === undefined;
+  const recorded = isSeed && report?.commandTally?.isRace === true ? readRecorded(saved) : undefined;
+  const script = recorded && readRace(plan, recorded);
+  return script ? { ...saved, plan: withOwnNemeses(scriptedPlan(plan, { ...plan, script })) } : saved;
+}
+
 export async function replay(
   original: SavedRun,
   options: ReplayOptions,
@@ -71,7 +83,7 @@ export async function replay(
   if (repeat > 1) note(observer, `A simulated run repeats exactly, so it is replayed once instead of ${repeat} times.`);
   if (record !== undefined) requireFile(record, '--record');
   const { test, finished } = await replaySimulation(
-    { saved, hasFailed: hasFailedBefore(original.plan), record },
+    { saved, hasFailed: hasFailedBefore(original.plan) && findRace(original.plan) === undefined, record },
     observer,
     signal,
   );
@@ -106,7 +118,7 @@ function findExpectedTrace(plan: RunPlan, { outcome, excuses, coverage, trace }:
 
 interface Simulated {
   readonly saved: SavedRun;
-  /** Whether the script is known to have failed. */
+  /** Whether the script is known to have failed, and may miss its failure by timing. A race repeats itself instead. */
   readonly hasFailed: boolean;
   readonly record: string | undefined;
 }
@@ -125,7 +137,7 @@ async function replaySimulation(
   const runPlan = async (plan: RunPlan) => {
     const recorder = record === undefined ? undefined : new ScriptRecorder(plan);
     const saving = { ...savingSettings(saved), environment: grace.cuttingOff, recorder, signal };
-    return { plan, recorder, finished: await run({ ...saving, test: { ...test, plan } }) };
+    return { plan, recorder, finished: await runTrial({ ...saving, test: { ...test, plan } }) };
   };
   const exact = await runPlan(test.plan);
   const script = scriptIn(test.plan);

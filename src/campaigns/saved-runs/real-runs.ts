@@ -9,14 +9,13 @@ import { resolve, resolveToRun } from '../../run/plan/expand.ts';
 import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
 import { injectedFaults } from '../../run/plan/scheduled-faults.ts';
 import { readSavedSchedule } from '../../run/results/schedule-file.ts';
-import type { FinishedRun } from '../../run/finish.ts';
-import { run } from '../../run/run.ts';
 import type { ChosenEnvironment } from '../environments.ts';
 import { type Observer, noteLogs } from '../events.ts';
 import { programName } from '../installation.ts';
 import { savingSettings } from '../run-test.ts';
 import type { RecordedSchedule } from './fault-schedule.ts';
 import type { SavedRun } from './saved-run.ts';
+import { type Expectation, type Trial, runTrial } from '../trial.ts';
 
 /** The path of a run's folder for messages and commands: relative if it is within the working directory. */
 export function displayPath({ folder }: SavedRun): string {
@@ -49,7 +48,7 @@ export function describeTargets({ faults }: RecordedSchedule): readonly string[]
     : ['No leader was recorded, so the faults hit the same nodes.'];
 }
 
-export interface Rerun {
+export interface Rerun extends Pick<Expectation, 'expects'> {
   readonly saved: SavedRun;
   readonly chosen: ChosenEnvironment;
   readonly plan: RunPlan;
@@ -58,9 +57,9 @@ export interface Rerun {
 }
 
 export async function rerun(
-  { saved, chosen, plan, resultsFolder, observer }: Rerun,
+  { saved, chosen, plan, resultsFolder, observer, expects }: Rerun,
   signal: AbortSignal,
-): Promise<FinishedRun> {
+): Promise<Trial> {
   const { environment, reason } = chosen;
   const test =
     scriptIn(plan) === undefined
@@ -68,7 +67,7 @@ export async function rerun(
       : resolve(plan, saved.catalogue);
   const onProgress = (progress: Progress): void => observer.emit({ type: 'run-progressed', progress });
   try {
-    return await run({ ...savingSettings(saved), resultsFolder, test, environment, signal, onProgress });
+    return await runTrial({ ...savingSettings(saved), resultsFolder, test, environment, signal, onProgress, expects });
   } catch (error) {
     return noteLogs(observer, error);
   } finally {

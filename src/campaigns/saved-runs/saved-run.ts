@@ -15,15 +15,19 @@ import { labName } from '../../protocol/maelstrom/lab-system.ts';
 import type { Reporter } from '../../report/reporter.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
-import { resolveToRun } from '../../run/plan/expand.ts';
+import { resolve, resolveToRun } from '../../run/plan/expand.ts';
 import type { RunPlan, Test } from '../../run/plan/plan.ts';
 import { resolveScript } from '../../run/plan/script-plan.ts';
 import { readReport } from '../../run/results/read-report.ts';
 import { latestRun } from '../../run/results/run-folders.ts';
 import { type StoredPlan, readScriptFile, readStoredPlan, scriptFile } from '../../run/results/stored-plan.ts';
 import { type ReplayOptions, type StoreOption, defaultResultsFolder } from '../options.ts';
-import type { Failure } from '../trials/failure.ts';
 import { requireFolder } from '../writable.ts';
+import { readRecording } from '../../run/results/read-run.ts';
+import type { FinishedRun } from '../../run/finish.ts';
+import { programName } from '../installation.ts';
+import { userSettings } from '../request.ts';
+import type { FailureSymptom } from '../../report/failure-symptom.ts';
 
 /** A saved run. Its plan is updated to point to the current location of the configuration file. */
 export interface SavedRun extends StoredPlan {
@@ -49,13 +53,13 @@ export interface SavedRun extends StoredPlan {
 
 export interface FailedRun extends SavedRun {
   readonly report: RunReport;
-  readonly failure: Failure;
+  readonly failure: FailureSymptom;
 }
 
 /** Opens the run at `given`, or the latest run. Throws a UsageError if it cannot be run again. */
 export async function openSavedRun(
   given: string | undefined,
-  options: FileOptions & StoreOption & Pick<ReplayOptions, 'keepData'>,
+  options: FileOptions & StoreOption & Pick<ReplayOptions, 'keepData' | 'set'>,
 ): Promise<SavedRun> {
   const { store = defaultResultsFolder } = options;
   const path = locateRun(given, store);
@@ -63,13 +67,14 @@ export async function openSavedRun(
   requireFolder(store, '--store');
   const folder = realpathSync(path);
   const { catalogue, config, source, system = '' } = await loadAgain(plan, options, path);
+  const moved = {
+    ...plan,
+    system: source?.flag === 'bin' ? system : plan.system,
+    source: plan.source && (source ?? plan.source),
+  };
   return {
     ...stored,
-    plan: {
-      ...plan,
-      system: source?.flag === 'bin' ? system : plan.system,
-      source: plan.source && (source ?? plan.source),
-    },
+    plan: options.set === undefined ? moved : withSettings(resolve(moved, catalogue), options),
     path,
     folder,
     name: `${basename(dirname(folder))}/${basename(folder)}`,
@@ -78,6 +83,17 @@ export async function openSavedRun(
     reports: config.reports ?? [],
     store,
     keepData: options.keepData,
+  };
+}
+
+/** Returns the plan with the options of `--set`. */
+function withSettings(test: Test, options: Pick<ReplayOptions, 'set'>): RunPlan {
+  const { plan } = test;
+  const { system, workload } = userSettings(options, test);
+  return {
+    ...plan,
+    systemOptions: { ...plan.systemOptions, ...system },
+    workloadOptions: { ...plan.workloadOptions, ...workload },
   };
 }
 
@@ -128,6 +144,17 @@ export function locateRun(given: string | undefined, store: string): string {
     ? `Pass a run folder, for example ${latest}.`
     : `The results folder ${store} has no runs. Pass a run folder, or choose another results folder with --store.`;
   throw new UsageError(`${problem} ${advice}`);
+}
+
+/** Returns the run's report with its history, or undefined if it has no report. */
+export function readRecorded({
+  folder,
+  catalogue,
+  report,
+  plan,
+}: SavedRun): Pick<FinishedRun, 'report' | 'history'> | undefined {
+  const { recording } = readRecording(folder, catalogue, programName(), plan.source ?? undefined);
+  return report === null ? undefined : { report, history: recording.events };
 }
 
 /** Reads the plan of a run folder or a script file. */

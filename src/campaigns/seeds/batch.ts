@@ -4,23 +4,21 @@
  *
  * - Each nemesis has a confirmed fault in some seed.
  * - Each other coverage goal, such as a successful read, is met by some seed.
- * - At least 80% of the seeds are conclusive.
+ * - No seed has an unexplained observation, and at most 20% have tested too little (see run/judge/evidence.ts).
  * - Each kind of command that the store has accepted in several races is judged in some seed.
  * - If the store declares a guarantee such as `converges`, at least half of the seeds that start its check finish it.
- *
- * A violation takes precedence over an unknown outcome.
  */
 import { findUnjudgedKinds } from '../../core/command-tally.ts';
 import { capitalize, formatCount, formatPercentFloor, pluralize, withPeriod } from '../../core/format.ts';
 import { groupBy } from '../../core/group-by.ts';
-import { type Observation, ofKind } from '../../core/observed/observations.ts';
 import { declarations, explainSkip } from '../../report/checks.ts';
 import { coverageLabel } from '../../report/labels.ts';
 import { adviseOn, nameExcuse } from '../../report/notices.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import { withKnown } from '../known-verdict.ts';
 import { type SeedResult, areRunaways, isFailing } from '../seed-result.ts';
-import { type InconclusiveReason, type SeedTotals, listExamples } from './seed-totals.ts';
+import { type SeedTotals, type UnexplainedCount, listExamples } from './seed-totals.ts';
+import { maxTooLittle } from '../../run/judge/evidence.ts';
 
 export interface BatchReport {
   readonly schema: 1;
@@ -39,24 +37,25 @@ export interface BatchReport {
    */
   readonly properties?: SeedTotals['properties'];
   readonly outcome: RunOutcome;
+  readonly unexplained: SeedTotals['unexplained'];
   /** The first seed with a violation or a finding that matches no known failure. The batch stops there. */
   readonly failing: SeedResult | null;
 }
 
 /**
- * Returns the seed that best explains the outcome: a failed seed, else an undecided or inconclusive one, else the
+ * Returns the seed that best explains the outcome: a failed seed, else an unexplained or inconclusive one, else the
  * first.
  */
 export const representativeSeed = (
   { failing, outcome }: BatchReport,
-  { undecided, raceRefusal, doubts, first, alike }: SeedTotals,
+  { unexplained, doubts, first, alike }: SeedTotals,
 ): number =>
   failing?.seed ??
-  (outcome.exitCode === 2 ? (undecided[0]?.seed ?? raceRefusal?.seed ?? doubts[0]?.first) : undefined) ??
+  (outcome.exitCode === 2 ? (unexplained[0] ?? doubts[0])?.first : undefined) ??
   listExamples({ alike })[0]?.seed ??
   first;
 
-const minConclusiveFraction = 0.8;
+const minConclusiveFraction = 1 - maxTooLittle;
 
 /** Returns the message to report if too few runs were conclusive. `share` is the fraction that were. */
 export const explainLowShare = (share: number, units: 'seeds' | 'cases'): string | undefined =>
@@ -66,9 +65,6 @@ export const explainLowShare = (share: number, units: 'seeds' | 'cases'): string
 
 /** The coverage goals that a batch need not meet. Instead, each nemesis must have a confirmed fault in some seed. */
 const faultGoals = new Set(['faults happened', 'faults proven', 'faults healed']);
-
-const observationsOf = ({ cause }: InconclusiveReason): readonly Observation[] =>
-  cause?.kind === 'coverage' ? (cause.observations ?? []) : [];
 
 /**
  * Judges a batch. `requested` is the requested number of seeds; an interrupted batch has fewer. `nemeses` lists the
@@ -100,6 +96,7 @@ export function batchReport(totals: SeedTotals, requested: number, nemeses: read
       undecided: count - conclusive,
       untested,
     }),
+    unexplained: totals.unexplained,
     failing: failures[0] ?? null,
   };
 }
@@ -111,34 +108,18 @@ interface CoverageGate {
 }
 
 function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
-  const { count, kinds, undecided, undecidable, failures, doubts } = totals;
+  const { count, kinds, unexplained, undecidable, failures, doubts } = totals;
   const [failing] = failures;
   if (failing !== undefined) {
     const { kind, headline, reasons, seed, unlike } = failing;
     return { kind, exitCode: 1, headline: `Seed ${seed}: ${headline}`, reasons, ...(unlike && { unlike }) };
   }
-  if (kinds.unknown > 0) {
-    const headline = `${kinds.unknown} of ${pluralize(count, 'seed')} could not be decided.`;
-    const reasons = undecided.map(({ seed, reason }) => `Seed ${seed}: ${reason}`);
-    return { kind: 'unknown', exitCode: 2, headline, reasons };
+  if (unexplained[0] !== undefined) {
+    const some = `${formatCount(unexplained.reduce((sum, { seeds }) => sum + seeds, 0))} of ${pluralize(count, 'seed')}`;
+    const isUndecided = unexplained.every(({ kind }) => kind === 'unknown');
+    const headline = `${some} ${isUndecided ? 'could not be decided' : 'showed something that may be a failure'}.`;
+    return { kind: unexplained[0].kind, exitCode: 2, headline, reasons: unexplained.map(describeUnexplained) };
   }
-  if (totals.raceRefusal !== undefined) {
-    const { seed, reason } = totals.raceRefusal;
-    const headline = `Seed ${seed}: a race had a refusal or an error that no serial order gives.`;
-    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [reason] };
-  }
-  const refused = doubts.find(({ cause }) => cause?.kind === 'refused-calls');
-  if (refused !== undefined) {
-    const headline = `${refused.seeds} of ${pluralize(count, 'seed')} failed after a refused system call.`;
-    return { kind: 'inconclusive', exitCode: 2, headline, reasons: [`Seed ${refused.first}: ${refused.reason}`] };
-  }
-  // A node that spins makes its seed inconclusive, not failed. A batch can pass with a few inconclusive seeds, so the
-  // spin must be reported here.
-  for (const doubt of doubts)
-    for (const { node } of ofKind(observationsOf(doubt), 'spin')) {
-      const headline = `Seed ${doubt.first}: ${node} spins, in an endless loop or a busy wait.`;
-      return { kind: 'inconclusive', exitCode: 2, headline, reasons: [doubt.reason] };
-    }
   const unclaimed = doubts.find(({ cause, seeds }) => cause?.kind === 'no-claim' && seeds === count);
   if (unclaimed !== undefined) {
     const headline = `No crashes in ${pluralize(count, 'seed')}, but there was no claim to check.`;
@@ -175,6 +156,9 @@ function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
 /** Returns the start of a sentence, such as `3 seeds had a warning, such as seed 7`. */
 const countSeeds = ({ seeds, first }: { readonly seeds: number; readonly first: number }, predicate: string): string =>
   seeds === 1 ? `Seed ${first} ${predicate}` : `${pluralize(seeds, 'seed')} ${predicate}, such as seed ${first}`;
+
+export const describeUnexplained = ({ first, seeds, reason }: UnexplainedCount): string =>
+  `Seed ${first}${seeds === 1 ? '' : ` and ${pluralize(seeds - 1, 'other')}`}: ${reason}`;
 
 /** The maximum number of reasons for inconclusive seeds that the report of a passing batch lists. */
 const maxDoubts = 5;

@@ -18,8 +18,9 @@ import { type Seeds, runSeeds } from './run-seeds.ts';
 import { type SavedSeed, requireSameFailure } from './save-run.ts';
 import type { RunnerOptions, SeedPool } from './seed-pool.ts';
 import { type SeedResult, isFailing, isNewFailure, isRunaway, seedResult } from '../seed-result.ts';
-import { FirstRuns } from './first-runs.ts';
+import { FirstRuns, maxKeptRuns } from './first-runs.ts';
 import { type SeedTotals, emptyTotals, listExamples, mergeTotals, toTotals } from './seed-totals.ts';
+import { hasSeen } from '../../run/judge/evidence.ts';
 
 export interface Campaign<Report extends BatchReport> extends Pick<RunnerOptions, 'runSeed' | 'overdue' | 'isolates'> {
   readonly seeds: Seeds;
@@ -105,7 +106,7 @@ export async function runCampaign<Report extends BatchReport>(
  * a failure counts only if the rerun fails too.
  */
 const isConfirmed = ({ result, run }: SavedSeed): boolean =>
-  run === null ? !isRunaway(result) : run.report.outcome.exitCode === 1;
+  run === null ? !isRunaway(result) : run.report.outcome.exitCode !== 0;
 
 type SeedOptions = Omit<Campaign<BatchReport>, 'judge' | 'onSaved' | 'onVerdict'> & {
   readonly onResult: (result: SeedResult, totals: SeedTotals) => void;
@@ -125,8 +126,10 @@ async function runSimulated(
   signal: AbortSignal,
 ): Promise<FinishedSeeds> {
   let first: SeedResult | null = null;
+  const unexplained: SeedResult[] = [];
   const onResult = (result: SeedResult, totals: SeedTotals): void => {
     first ??= result;
+    if (totals.unexplained.slice(0, maxKeptRuns).some((one) => one.first === result.seed)) unexplained.push(result);
     campaign.firstRuns?.prune(result);
     campaign.onResult(result, totals);
   };
@@ -138,10 +141,12 @@ async function runSimulated(
   const stop = AbortSignal.any([signal, complete.signal]);
   const runners = pool.runners(requestFor, campaign.determinism, {
     signal: stop,
+    interruption: signal,
     overdue,
     isolates,
-    onFailure: (result) => {
+    onSeen: (result) => {
       found.add(result);
+      if (!isFailing(result)) return;
       // A campaign normally waits for all lower seeds, so that it always reports the lowest failing seed. Runs on
       // isolated processes are not deterministic, so waiting would not make the report repeatable. Stop at once.
       const { script, isolatedAs } = requestFor(result.seed);
@@ -155,7 +160,7 @@ async function runSimulated(
   );
   const [failing] = totals.failures;
   if (failing !== undefined && campaign.onVerdict === undefined) found.emit(failing);
-  found.select(withExamples(campaign.selectSeedsToSave(totals, first), totals));
+  found.select(withExamples(campaign.selectSeedsToSave(totals, first), unexplained, totals));
   const save: FinishedSeeds['save'] = async () => {
     const saved = await found.saveSelected(failing?.seed);
     for (const { result, run } of saved) requireSameFailure(result, run?.report.outcome.exitCode);
@@ -165,11 +170,15 @@ async function runSimulated(
 }
 
 /**
- * Returns the seeds to save: those in `selected`, plus one example of each known failure that occurred. New failures
- * come first, so that the first seed in the list explains the verdict.
+ * Returns the seeds to save: those in `selected` and in `unexplained`, plus one example of each known failure that
+ * occurred. New failures come first, so that the first seed in the list explains the verdict.
  */
-function withExamples(selected: readonly SeedResult[], totals: SeedTotals): readonly SeedResult[] {
-  const all = [...selected.filter(isNewFailure), ...listExamples(totals), ...selected];
+function withExamples(
+  selected: readonly SeedResult[],
+  unexplained: readonly SeedResult[],
+  totals: SeedTotals,
+): readonly SeedResult[] {
+  const all = [...selected.filter(isNewFailure), ...unexplained, ...listExamples(totals), ...selected];
   return [...new Map(all.map((result) => [result.seed, result])).values()];
 }
 
@@ -197,8 +206,8 @@ async function runOnRealNodes(
     if (run.folder !== null) folders.push(run.folder.name);
     firstError ??= run.saveError;
     const result = withLikeness(seedResult(run, faultNemesisNames(test)), setup.comparison);
-    const isFirstFailure = isFailing(result) && !isFailing(selected?.result ?? result);
-    if (selected === null || isFirstFailure || isNewFailure(result)) selected = { result, run };
+    const isFirstSeen = hasSeen(result) && !hasSeen(selected?.result ?? result);
+    if (selected === null || isFirstSeen || isNewFailure(result)) selected = { result, run };
     await setup.observer.writeReports(run, seeds.count === 1 ? 'only-seed' : 'seed');
     return result;
   };

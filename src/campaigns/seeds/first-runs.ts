@@ -1,6 +1,7 @@
 /**
  * Saves the first run of a store's seed, so that a failure need not run again for its report. A worker thread records
- * each seed in a temporary folder, and deletes it unless the seed fails. The campaign keeps only a few failures.
+ * each seed in a temporary folder, and deletes it unless the seed fails or has an unexplained observation. The campaign keeps
+ * only a few of those.
  */
 import { existsSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,11 +14,12 @@ import { replayCommand } from '../../run/plan/command.ts';
 import { type Test, runName } from '../../run/plan/plan.ts';
 import { makeFolder } from '../../run/results/atomic-write.ts';
 import { type RunFolder, openRunFolder } from '../../run/results/run-folders.ts';
-import { run } from '../../run/run.ts';
 import type { RunSettings } from '../../run/settings.ts';
 import { ScratchRuns, removeFolder } from '../scratch-runs.ts';
-import { type SeedResult, isFailing, isRunaway, seedResult } from '../seed-result.ts';
+import { type SeedResult, isRunaway, seedResult } from '../seed-result.ts';
 import { identifyGroup } from './failure-groups.ts';
+import { hasSeen } from '../../run/judge/evidence.ts';
+import { runTrial } from '../trial.ts';
 
 type Saving = Omit<RunSettings, 'test' | 'environment' | 'signal'>;
 
@@ -42,7 +44,7 @@ export const maxKeptRuns = 20;
 const mustRunAgain = (result: SeedResult): boolean => isRunaway(result) || result.place !== undefined;
 
 const isWorthKeeping = (result: SeedResult, kept: ReadonlySet<string>): boolean =>
-  isFailing(result) && !mustRunAgain(result) && kept.size < maxKeptRuns && !kept.has(identifyGroup(result));
+  hasSeen(result) && !mustRunAgain(result) && kept.size < maxKeptRuns && !kept.has(identifyGroup(result));
 
 /**
  * Runs a seed in a worker thread, and records it in `order.path`. `unsaved` holds the settings for running the same
@@ -55,7 +57,7 @@ export async function recordFirstRun(order: RecordingOptions, unsaved: RunSettin
   if (finished?.folder == null || finished.saveError !== null) removeFolder(order.path);
   else ignoreErrors(() => writeFileSync(join(order.path, resultFile), serialize(stored)));
   // A full disk must not change the verdict, and an error must not name the deleted folder, so run again without it.
-  return finished?.saveError === null ? finished : await run(unsaved);
+  return finished?.saveError === null ? finished : await runTrial(unsaved);
 }
 
 async function runInFolder({ path, saving, kept }: RecordingOptions, unsaved: RunSettings): Promise<FinishedRun> {
@@ -65,7 +67,7 @@ async function runInFolder({ path, saving, kept }: RecordingOptions, unsaved: Ru
   const folder = openRunFolder(path, `${runName(unsaved.test.plan)}/unsaved`, inResultsFolder(path));
   const accepts = (screened: FinishedRun): boolean => isWorthKeeping(seedResult(screened, []), kept);
   const limits = { ...saving.limits, workers: 0 };
-  return await run({ ...unsaved, ...saving, folder, limits, screening: { limits: unsaved.limits, accepts } });
+  return await runTrial({ ...unsaved, ...saving, folder, limits, screening: { limits: unsaved.limits, accepts } });
 }
 
 export class FirstRuns extends ScratchRuns {
@@ -77,8 +79,9 @@ export class FirstRuns extends ScratchRuns {
     this.#saving = saving;
   }
 
-  readonly orderFor = (seed: number): RecordingOptions => ({
-    path: join(this.path, `seed-${seed}`),
+  /** A seed may run in simulation and on isolated processes at the same time, so each place has its own folder. */
+  readonly orderFor = (seed: number, isIsolated: boolean): RecordingOptions => ({
+    path: join(this.path, `${isIsolated ? 'isolated' : 'seed'}-${seed}`),
     saving: this.#saving,
     kept: this.#kept,
   });
@@ -89,7 +92,8 @@ export class FirstRuns extends ScratchRuns {
    */
   prune(result: SeedResult): void {
     if (isWorthKeeping(result, this.#kept)) this.#kept.add(identifyGroup(result));
-    else removeFolder(this.orderFor(result.seed).path);
+    else removeFolder(this.#pathOf(result));
+    removeFolder(this.orderFor(result.seed, result.trace !== null).path);
   }
 
   /**
@@ -97,13 +101,17 @@ export class FirstRuns extends ScratchRuns {
    * false. Both are checked, because an unusable recording stays on disk until `prune` deletes it.
    */
   has(result: SeedResult): boolean {
-    return !mustRunAgain(result) && existsSync(join(this.orderFor(result.seed).path, resultFile));
+    return !mustRunAgain(result) && existsSync(join(this.#pathOf(result), resultFile));
+  }
+
+  #pathOf({ seed, trace }: SeedResult): string {
+    return this.orderFor(seed, trace === null).path;
   }
 
   /** Moves the first run of the seed into `folder`. Returns null if that run was not kept. */
   moveInto(folder: RunFolder, result: SeedResult, test: Test): FinishedRun | null {
     if (!this.has(result)) return null;
-    const { path } = this.orderFor(result.seed);
+    const path = this.#pathOf(result);
     const finished = ignoreErrors(() => deserialize(readFileSync(join(path, resultFile))) as FinishedRun);
     if (finished === null) return null;
     rmSync(join(path, resultFile));

@@ -1,5 +1,5 @@
 /**
- * Saves the runs of a simulated campaign. It reports and saves each failure at once, because the campaign may run for
+ * Saves the runs of a simulated campaign. It reports and saves each failure and each unexplained observation at once, because the campaign may run for
  * hours and be killed before it ends.
  */
 import { ignoreErrors } from '../../core/errors.ts';
@@ -14,7 +14,8 @@ import { identifyGroup } from './failure-groups.ts';
 import type { FirstRuns } from './first-runs.ts';
 import { isOnlyExit } from './run-seeds.ts';
 import { type SavedSeed, saveOnlyPlan, saveRun } from './save-run.ts';
-import { type SeedResult, isFailing } from '../seed-result.ts';
+import type { SeedResult } from '../seed-result.ts';
+import { hasSeen } from '../../run/judge/evidence.ts';
 
 const maxEmitted = 20;
 
@@ -107,10 +108,10 @@ export class FoundFailures implements AsyncDisposable {
       await (saving.done ??= this.#saveRun(saving, role));
       const { unfinished, ...one } = { ...saving.saved, result };
       if (lacksReports && one.run !== null) await observer.writeReports(one.run, role);
-      // If saving did not finish, the folder holds only the run's plan. Keep the folder if the seed failed, because the
-      // plan is enough to replay the failure.
-      if (unfinished !== undefined && !isFailing(result)) discardRun(store, unfinished);
-      saved.push(unfinished !== undefined && isFailing(result) ? { ...one, unfinished } : one);
+      // If saving did not finish, the folder holds only the run's plan. Keep the folder if the seed has seen a
+      // possible failure, because the plan is enough to replay it.
+      if (unfinished !== undefined && !hasSeen(result)) discardRun(store, unfinished);
+      saved.push(unfinished !== undefined && hasSeen(result) ? { ...one, unfinished } : one);
     }
     for (const [seed, { folder, done }] of this.#savings) {
       await done;

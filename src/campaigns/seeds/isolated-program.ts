@@ -11,16 +11,16 @@ import type { StoreImages } from '../../environments/simulation/server/container
 import { cpuSecondsWithChildren, othersCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
 import type { Screening, WorkloadPlan } from '../../generators/workload.ts';
 import { type Test, requiredNemesisNames } from '../../run/plan/plan.ts';
-import { run } from '../../run/run.ts';
 import { onUnownedError } from '../../environments/client-isolation.ts';
 import { simulated } from '../environments.ts';
 import { planTest } from '../run-test.ts';
 import { seedResult } from '../seed-result.ts';
-import { runSequenceTrial } from '../trials/sequence-trial.ts';
-import type { TrialRequest } from '../trials/trial.ts';
+import { tryCandidate } from '../trials/candidate.ts';
+import type { TrialRequest } from '../trials/candidate.ts';
 import { recordFirstRun } from './first-runs.ts';
 import { type Isolation, type RunResult, type SeedJob, settingsOf, withScript } from './seed-job.ts';
 import { type WorkerMessage, answerJob, loadCatalogue } from './serve-jobs.ts';
+import { runTrial } from '../trial.ts';
 
 interface IsolatedSeed extends SeedJob {
   readonly isolation: Isolation;
@@ -44,12 +44,12 @@ export interface IsolatedRun {
  */
 const supervisor = process.argv[2] as string;
 
-async function runTrial(trial: TrialRequest, images: StoreImages) {
+async function runCandidate(trial: TrialRequest, images: StoreImages) {
   const { system, source } = trial.plan;
   const catalogue = await loadCatalogue({ system, source: source ?? undefined });
   let serverSeconds = 0;
   using _ = setInterval(() => (serverSeconds = Math.max(serverSeconds, othersCpuSeconds())), 1000);
-  const result = await runSequenceTrial(trial, enclosed(supervisor, images, 'copied'), catalogue);
+  const result = await tryCandidate(trial, enclosed(supervisor, images, 'copied'), catalogue);
   return { ...result, serverSeconds };
 }
 
@@ -61,16 +61,16 @@ function withScreening({ workload, ...test }: Test, screening: Screening | undef
 
 type Send = (message: WorkerMessage<unknown>) => void;
 
-async function runSeed(job: IsolatedSeed, send: Send): Promise<IsolatedRun> {
+async function runSeed(job: IsolatedSeed, send: Send, signal: AbortSignal): Promise<IsolatedRun> {
   const { request, isolation, order, program } = job;
   const { images, screening } = isolation;
   const setup = { request, chosen: simulated(), catalogue: await loadCatalogue(request) };
   const plan = (): Test => withScreening(planTest(setup, request.seed), screening);
   const own = settingsOf(job, plan, (progress) => send({ progress }));
-  const settings = { ...own, program, environment: enclosed(supervisor, images, 'empty') };
+  const settings = { ...own, program, signal, environment: enclosed(supervisor, images, 'empty') };
   // This process may record several seeds at once.
   const path = join(tmpdir(), `run-${request.seed}`);
-  const finished = order === undefined ? await run(settings) : await recordFirstRun({ ...order, path }, settings);
+  const finished = order === undefined ? await runTrial(settings) : await recordFirstRun({ ...order, path }, settings);
   const result = seedResult(finished, requiredNemesisNames(own.test), own.cut);
   return {
     result: screening === undefined ? result : withScript(result, finished.history, own.test),
@@ -92,11 +92,20 @@ onUnownedError((error) => {
 // The parent closes the IPC channel to stop this process. Exit at once, so that nothing is sent on the closed channel.
 process.on('disconnect', () => process.exit(0));
 
-for await (const message of getEachMessage()) {
-  const { id, job } = message as { id: number; job: IsolatedJob };
+/** The controller of each running job. A message without a job aborts the job with its id. */
+const controllers = new Map<number, AbortController>();
+
+async function serve(id: number, job: IsolatedJob): Promise<void> {
+  const { signal } = controllers.getOrInsert(id, new AbortController());
   const send: Send = (body) => void sendMessage({ id, body });
   pending.add(send);
-  void answerJob<unknown>(() => ('trial' in job ? runTrial(job.trial, job.images) : runSeed(job, send)))
-    .then(send)
-    .finally(() => pending.delete(send));
+  send(await answerJob<unknown>(() => ('trial' in job ? runCandidate(job.trial, job.images) : runSeed(job, send, signal))));
+  pending.delete(send);
+  controllers.delete(id);
+}
+
+for await (const message of getEachMessage()) {
+  const { id, job } = message as { id: number; job?: IsolatedJob };
+  if (job === undefined) controllers.get(id)?.abort();
+  else void serve(id, job);
 }

@@ -3,6 +3,7 @@
  * in-memory files. One child process (isolated-program.ts) runs all jobs, several at once if needed, so the store's
  * client is loaded only once.
  */
+import { addAbortListener } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { execa } from 'execa';
@@ -13,11 +14,11 @@ import type { StoreImages } from '../../environments/simulation/server/container
 import { buildSupervisor } from '../../environments/supervisor/supervisor-build.ts';
 import { programName } from '../installation.ts';
 import { removeFolder } from '../scratch-runs.ts';
-import { isFailing } from '../seed-result.ts';
-import type { TrialRequest, TrialResult } from '../trials/trial.ts';
+import type { TrialRequest, TrialResult } from '../trials/candidate.ts';
 import type { IsolatedJob, IsolatedRun } from './isolated-program.ts';
 import type { Isolation, RunResult, SeedJob, SeedProgress } from './seed-job.ts';
 import { type WorkerMessage, type WorkerReply, toError } from './serve-jobs.ts';
+import { hasSeen } from '../../run/judge/evidence.ts';
 
 /**
  * Starts the child process. It gets its own process group, so that Ctrl-C reaches only harness, which decides what to
@@ -56,9 +57,11 @@ export class IsolatedWorker {
     return await this.#send({ trial, images }, images, 'A shrinking trial');
   }
 
+  /** Aborting `signal` ends the run, but not the child's other jobs. */
   async run(
     job: SeedJob & { readonly isolation: Isolation },
     onProgress: (progress: SeedProgress) => void,
+    signal: AbortSignal,
   ): Promise<RunResult> {
     const { request, isolation, order } = job;
     const { result, path, cpuSeconds } = await this.#send<IsolatedRun>(
@@ -66,9 +69,10 @@ export class IsolatedWorker {
       isolation.images,
       `Seed ${request.seed}`,
       onProgress,
+      signal,
     );
     this.supervisedSeconds = cpuSeconds;
-    if (order !== undefined && isFailing(result)) await this.#copyOut(path, order.path);
+    if (order !== undefined && hasSeen(result) && !signal.aborted) await this.#copyOut(path, order.path);
     return result;
   }
 
@@ -99,9 +103,12 @@ export class IsolatedWorker {
     images: StoreImages,
     name: string,
     onProgress?: (progress: SeedProgress) => void,
+    signal?: AbortSignal,
   ): Promise<Value> {
     const child = (this.#process ??= spawn(images.size > 0, this.#maxCores));
     const id = this.#jobs++;
+    // The child may already be closing, in which case the message cannot be sent.
+    using _ = signal && addAbortListener(signal, () => void child.sendMessage({ id }).catch(() => {}));
     const filter = (received: unknown): boolean => {
       const { id: own, body } = received as { id: number; body: WorkerMessage<Value> };
       if (own === id && 'progress' in body) onProgress?.(body.progress);

@@ -1,5 +1,6 @@
 /** Executes numbered runs in parallel, and reports their results in order. */
 import { type SeedResult, isFailing } from '../seed-result.ts';
+import { hasSeen } from '../../run/judge/evidence.ts';
 
 /** Thrown for a run that was dropped (aborted, or never started) because the time of `--for` was up. */
 export class Overdue extends Error {
@@ -51,7 +52,7 @@ export async function runInOrder(
   let end = runs.first + runs.count;
   /**
    * Whether a run has ended without a result, because it threw or was aborted. Later results are then reported only if
-   * they are failures, so that later passes do not suggest that the missing run passed too.
+   * they have seen a possible failure, so that later passes do not suggest that the missing run passed too.
    */
   let hasGap = false;
   let hasFailed = false;
@@ -74,7 +75,7 @@ export async function runInOrder(
       if (result instanceof Overdue) dropped.push(number);
       if (result === null || (result instanceof Overdue && !result.hasStarted)) continue;
       for (const one of hasGap ? [] : dropped.splice(0)) runs.onDropped?.(one);
-      if (result instanceof Overdue || (hasGap && !isFailing(result))) continue;
+      if (result instanceof Overdue || (hasGap && !hasSeen(result))) continue;
       hasFailed ||= isFailing(result);
       runs.onResult(result, number);
       if (runs.isComplete?.() === true) end = due;

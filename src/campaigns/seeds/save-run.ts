@@ -48,6 +48,9 @@ export async function saveRun(setup: Setup, one: RunToSave, grace: GracePeriod):
   const { result, request, folder, firstRuns, role = 'seed' } = one;
   try {
     const recorded = folder && firstRuns?.moveInto(folder, result, planTest({ ...setup, request }, request.seed));
+    // Only a simulated run can be repeated. The plan of any other run still lets the user try it again.
+    if (recorded == null && result.trace === null)
+      return { result, run: null, error: null, ...(folder && { unfinished: folder }) };
     if (recorded == null) {
       const run = await repeatRun(setup, one, grace);
       return { result, run, error: run.saveError };
@@ -71,8 +74,7 @@ export async function repeatRun(
 ): Promise<FinishedRun> {
   if (grace.isOver) throw new Interruption('The run was interrupted.');
   const isCase = result.place !== undefined;
-  const simulatedRequest = isCase && folder ? scheduleIn(request, folder.path) : { ...request, isolatedAs: undefined };
-  const own = { ...setup, folder, request: simulatedRequest };
+  const own = { ...setup, folder, request: isCase && folder ? scheduleIn(request, folder.path) : request };
   const plan = () => planTest(own, request.seed);
   const runIn = async (environment: Setup['chosen']['environment']): Promise<FinishedRun> => {
     // Pass a signal that never aborts, because an interrupted run would have a different verdict.

@@ -3,18 +3,18 @@ import type { HistoryEvent } from 'knossos-ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
 import { Cut } from '../../run/drive/cut.ts';
 import type { Progress } from '../../run/drive/progress.ts';
-import { defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import type { RunSettings } from '../../run/settings.ts';
 import type { Action, Script } from '../../run/plan/script.ts';
-import { keepLastCommand, readSequence } from '../../run/script/sequence.ts';
+import { readSequence } from '../../run/script/sequence.ts';
 import { namesObject } from '../../core/command-syntax.ts';
 import { runCommand } from '../../core/store-commands.ts';
 import type { StoreImages } from '../../environments/simulation/server/container/store-images.ts';
 import type { Screening } from '../../generators/workload.ts';
 import { type SeedResult, isFailing, mayHang } from '../seed-result.ts';
 import type { RecordingOptions } from './first-runs.ts';
+import { unsavedLimits } from '../trial.ts';
 
 /** Describes one run of a seed. It is plain data, so that it can be sent to a worker. */
 export interface PlannedRun {
@@ -30,6 +30,8 @@ export interface PlannedRun {
   readonly reportsHang?: boolean;
   /** Whether the run may be aborted once the search has run too far past `--for` (see `Deadline`). */
   readonly mayDrop?: boolean;
+  /** Set if the seed already has a cluster running. This run then does not wait for room for another one. */
+  readonly isBeside?: true;
 }
 
 export interface Isolation {
@@ -48,35 +50,30 @@ export interface SeedJob extends PlannedRun {
 }
 
 export interface RunResult extends SeedResult {
-  /**
-   * The run's commands and faults, which can be replayed to rule out a false positive. Set if the run seems to have
-   * hung, or if it failed on isolated processes, where timeouts are short.
-   */
+  /** The commands and faults for a control run. See `withScript`. */
   readonly script?: Script;
 }
 
 /**
- * If the run failed or seems to have hung, adds a script of its commands and faults to the result. A replay of the
- * script can confirm the failure. For a hang, the script ends at the unanswered command.
+ * Adds a script of the run's commands and faults to the result, if a control run must decide what the run has seen:
  *
- * The script omits commands on objects, such as Redis keys, that an already confirmed bug has changed. Otherwise the
- * replay might only find that bug again.
+ * - If the run seems to have hung, the script ends at the unanswered command.
+ * - If the run failed after a known bug had changed some objects, such as Redis keys, the script omits the commands on
+ *   those objects.
  */
 export function withScript(result: SeedResult, history: readonly HistoryEvent[], { plan }: Test): RunResult {
-  if (!isFailing(result) && !mayHang(result)) return result;
-  const { unanswered, knownObjects = [], isRace } = result.commandTally ?? {};
+  const { unanswered, knownObjects = [] } = result.commandTally ?? {};
+  if (!mayHang(result) && (knownObjects.length === 0 || !isFailing(result))) return result;
   const script = readSequence(history, plan, mayHang(result) ? (unanswered?.sentAt ?? Infinity) + 1 : Infinity);
-  if (isRace === true) return { ...result, script: keepLastCommand(script) };
   const isKnown = (action: Action): boolean =>
     action.type === 'call' && action.f === runCommand && knownObjects.some((one) => namesObject(action.value, one));
   return { ...result, script: { ...script, actions: script.actions.filter((action) => !isKnown(action)) } };
 }
 
-/** The progress of a run of a node program or a store. A worker sends it about twice a second. */
-export type SeedProgress = Pick<Progress, 'phase' | 'active' | 'outage'>;
+/** The progress of a run of a node program or a store. A worker sends it about twice a second, and when `pending` changes. */
+export type SeedProgress = Pick<Progress, 'phase' | 'active' | 'outage' | 'pending'>;
 
 const progressIntervalMs = 500;
-const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
 
 /**
  * Returns the settings for the job's run. `plan` builds the test. For a store, `plan` may be called again after
@@ -90,17 +87,19 @@ export function settingsOf(
   const test = plan();
   const { discoversOperations, isSupervised } = capabilitiesOf(test.system);
   let reportedAt = -Infinity;
-  const onProgress = ({ phase, active, outage }: Progress): void => {
-    if (performance.now() - reportedAt < progressIntervalMs) return;
+  let reported: string | undefined;
+  const onProgress = ({ phase, active, outage, pending }: Progress): void => {
+    if (performance.now() - reportedAt < progressIntervalMs && pending?.text === reported) return;
     reportedAt = performance.now();
-    report({ phase, active, outage });
+    reported = pending?.text;
+    report({ phase, active, outage, pending });
   };
   return {
     test,
     completed: () => (discoversOperations ? plan() : test),
     resultsFolder: null,
     version: '',
-    limits,
+    limits: unsavedLimits,
     signal: new AbortController().signal,
     cut: cutsAt === undefined ? undefined : new Cut(() => Date.now() >= cutsAt),
     onProgress: isSupervised ? onProgress : undefined,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { fakeSeedResult } from '../testing/seed-results.ts';
 import { type RunSeed, runSeeds } from './run-seeds.ts';
 import type { SeedResult } from '../seed-result.ts';
-import type { TrialRequest } from '../trials/trial.ts';
+import type { TrialRequest } from '../trials/candidate.ts';
 import { SeedPool, type SeedRunner } from './seed-pool.ts';
 
 /** Fake workers whose traces all differ, so a determinism check fails whenever it uses two of them. */

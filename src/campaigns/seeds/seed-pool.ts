@@ -2,14 +2,14 @@
  * A pool of workers that run seeds or shrinking trials. It runs one simulation per core. A cluster on isolated
  * processes runs in real time and mostly waits, so several of those share a core.
  */
-import { setMaxListeners } from 'node:events';
+import { addAbortListener, setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Interruption } from '../../core/errors.ts';
 import { ownCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { RunningSeed } from '../events.ts';
-import { type SeedResult, isFailing, isNewFailure } from '../seed-result.ts';
-import type { RunTrial, TrialRequest, TrialResult } from '../trials/trial.ts';
+import { type SeedResult, interruptedResult, isFailing, isNew, isNewFailure } from '../seed-result.ts';
+import type { RunTrial, TrialRequest, TrialResult } from '../trials/candidate.ts';
 import { clustersPerCore, countMaxClusters, followIdleTime } from './cluster-limit.ts';
 import { type DeterminismCheck, type SeedThread, runTwice } from './determinism.ts';
 import type { RecordingOptions } from './first-runs.ts';
@@ -19,6 +19,7 @@ import type { RunSeed } from './run-seeds.ts';
 import type { PlannedRun, RunResult, SeedJob, SeedProgress } from './seed-job.ts';
 import { SeedWorker } from './seed-worker.ts';
 import { Slots } from './slots.ts';
+import type { Pending } from '../../run/drive/progress.ts';
 
 interface PoolWorker {
   readonly supervisedSeconds?: number;
@@ -28,22 +29,36 @@ interface PoolWorker {
 export type SeedRunner = Pick<SeedWorker, 'run' | 'record' | 'trial'> & PoolWorker;
 
 /** Executes one run on a worker. Rejects with `Overdue` if the time of `--for` was up before the run had a result. */
-export type Run = (planned: PlannedRun) => Promise<RunResult>;
+export type Run = (planned: PlannedRun, control?: RunControl) => Promise<RunResult>;
+
+export interface RunControl {
+  /** Aborting it drops the run. */
+  readonly signal?: AbortSignal;
+  /** Called with each progress report of the run. */
+  readonly onPending?: (pending: Pending | undefined) => void;
+}
+
+type Job = SeedJob & { readonly needsHash: boolean };
 
 export interface RunnerOptions {
   /** Aborting it rejects the unfinished seeds, and terminates their workers. */
   readonly signal?: AbortSignal;
-  /** Like `signal`, but aborts only the runs with `mayDrop`. It fires once the search has run too far past `--for`. */
+  /** Fires with `signal` if the user has interrupted the command. A run with something pending then gets a result. */
+  readonly interruption?: AbortSignal;
+  /**
+   * Fires once the search has run too far past `--for`. It aborts the runs with `mayDrop`, except those with something
+   * pending, which get their full time.
+   */
   readonly overdue?: AbortSignal | undefined;
   /**
    * Set if runs use isolated processes instead of the simulation. Such runs mostly wait, so the pool starts several per
    * core. With `most`, it adds still more while the cores are idle.
    */
   readonly isolates?: 'most' | 'some' | undefined;
-  /** Called as soon as a seed has failed, before the seed is rerun to compare traces. */
-  readonly onFailure?: (result: SeedResult) => void;
+  /** Called as soon as a seed has a new failure or an unexplained observation, before it is rerun to compare traces. */
+  readonly onSeen?: (result: SeedResult) => void;
   /** Returns where to record the first run of a seed. By default, nothing is recorded. */
-  readonly orderFor?: ((seed: number) => RecordingOptions) | undefined;
+  readonly orderFor?: ((seed: number, isIsolated: boolean) => RecordingOptions) | undefined;
   /**
    * Computes the result for one seed. It may call `run` several times. Default: simulates the seed once. If `isRerun`
    * is true, the seed already has a result, and the function must repeat the run that produced it.
@@ -80,9 +95,9 @@ class Workers<Worker extends PoolWorker> {
       this.#idle.push(worker);
       return value;
     } catch (error) {
-      // The job failed or was aborted, so the worker may have crashed or still be busy. Discard it. The exception is a
-      // failed job on a shared worker: closing that worker would also end its other jobs.
-      const isDiscarded = signal.aborted || this.#maxJobs === 1;
+      // The job failed or was aborted, so the worker may have crashed or still be busy. Discard it, unless closing it
+      // would end other jobs.
+      const isDiscarded = this.#idle.filter((other) => other === worker).length === this.#maxJobs - 1;
       this.#idle = isDiscarded ? this.#idle.filter((other) => other !== worker) : [...this.#idle, worker];
       if (isDiscarded) await worker.close();
       throw error;
@@ -146,26 +161,23 @@ export class SeedPool implements AsyncDisposable {
     check: DeterminismCheck = { runsTwice: () => false },
     options: RunnerOptions = {},
   ): readonly RunSeed[] {
-    const { signal = new AbortController().signal, overdue, isolates, onFailure, orderFor } = options;
+    const { signal = new AbortController().signal, isolates, onSeen, orderFor } = options;
     const { runSeed = (seed, run) => run({ request: requestFor(seed) }) } = options;
-    const unlessOverdue = AbortSignal.any([signal, ...(overdue === undefined ? [] : [overdue])]);
     const thread = (threads: Workers<SeedRunner>, isRerun: boolean): SeedThread => ({
       run: async (seed) => {
         let hasStarted = isRerun;
-        const run: Run = async (planned) => {
+        const run: Run = async (planned, control = {}) => {
           const { isolation, mayDrop = false, cutsAt = Infinity } = planned;
           using _ = await this.#reserve(planned);
           if (mayDrop && !hasStarted && Date.now() >= cutsAt) throw new Overdue(false);
           hasStarted = true;
-          const order = isRerun || isolation?.screening !== undefined ? undefined : orderFor?.(seed);
+          const order = isRerun ? undefined : orderFor?.(seed, isolation !== undefined);
           const job = { ...planned, order, needsHash: check.needsHash?.(seed) ?? true };
-          return await this.#run(job, threads, mayDrop ? unlessOverdue : signal).catch((error: unknown) => {
-            throw error instanceof Interruption && !signal.aborted ? new Overdue(true) : error;
-          });
+          return await this.#watch(job, threads, { ...options, signal }, control);
         };
         const result = await runSeed(seed, run, isRerun);
+        if (isNew(result)) onSeen?.(result);
         if (!isNewFailure(result)) return result;
-        onFailure?.(result);
         if (check.hashesFailures !== true || result.trace?.hash !== '') return result;
         const request = requestFor(seed);
         const hashed = await threads.use(signal, (worker) => worker.run({ request })).catch(() => result);
@@ -174,7 +186,7 @@ export class SeedPool implements AsyncDisposable {
       record: (seed) => threads.use(signal, (worker) => worker.record(requestFor(seed))),
     });
     // Remove the listener limit, because each running seed adds a listener to the signal.
-    setMaxListeners(0, signal, unlessOverdue);
+    if (options.overdue !== undefined) setMaxListeners(0, options.overdue);
     if (isolates === 'most') this.#limiter ??= followIdleTime(this.#slots, this.#size);
     const runner = runTwice(thread(this.#threads, false), thread(this.#otherThreads, true), check, signal);
     const counts = { most: countMaxClusters(this.#size), some: this.#slots.limit, none: this.#size };
@@ -198,34 +210,55 @@ export class SeedPool implements AsyncDisposable {
 
   /**
    * Waits until the machine has room for the run. A run with a script goes to the front of the queue, because it
-   * confirms a failure, which matters more than starting new seeds.
+   * decides a possible failure, which matters more than starting new seeds.
    */
-  async #reserve({ isolation, request }: PlannedRun): Promise<Disposable> {
+  async #reserve({ isolation, request, isBeside }: PlannedRun): Promise<Disposable> {
     const taken = new DisposableStack();
-    const place = request.script === undefined ? 'last' : 'first';
+    const place = (request.script ?? isBeside) === undefined ? 'last' : 'first';
     if (isolation === undefined) taken.use(await this.#processors.take('one', place));
-    taken.use(await this.#slots.take(isolation?.isAlone === true ? 'all' : 'one', place));
+    if (isBeside !== true) taken.use(await this.#slots.take(isolation?.isAlone === true ? 'all' : 'one', place));
     return taken;
   }
 
-  async #run(
-    job: SeedJob & { readonly needsHash: boolean },
+  /** Executes a job, unless it is dropped or interrupted. What the run has seen decides how it then ends. */
+  async #watch(
+    job: Job,
     threads: Workers<SeedRunner>,
-    signal: AbortSignal,
+    { signal, overdue, interruption: interrupted }: RunnerOptions & { readonly signal: AbortSignal },
+    { signal: cancelled = signal, onPending }: RunControl,
   ): Promise<RunResult> {
-    const { request, isolation } = job;
-    const running: RunningSeed = { seed: request.seed };
-    const onProgress = (progress: SeedProgress): void => void (running.progress = progress);
-    const isShared = isolation?.images.size === 0 && isolation.isAlone !== true;
-    const enclosures = isShared ? this.#sharedEnclosures : this.#enclosures;
+    const { seed } = job.request;
+    const running: RunningSeed = { seed };
+    const dropped = new AbortController();
+    const drop = (): void => void (running.progress?.pending === undefined && dropped.abort());
+    using _ = job.mayDrop === true && overdue !== undefined ? addAbortListener(overdue, drop) : null;
+    const onProgress = (progress: SeedProgress): void => {
+      running.progress = progress;
+      onPending?.(progress.pending);
+    };
     this.running.add(running);
     try {
-      return await (isolation === undefined
-        ? threads.use(signal, (worker) => worker.run(job, onProgress))
-        : enclosures.use(signal, (worker) => worker.run({ ...job, isolation }, onProgress)));
+      return await this.#execute(job, threads, onProgress, AbortSignal.any([signal, cancelled, dropped.signal]));
+    } catch (error) {
+      const pending = interrupted?.aborted === true ? running.progress?.pending : undefined;
+      if (pending !== undefined) return interruptedResult(seed, pending.text);
+      throw error instanceof Interruption && !signal.aborted ? new Overdue(true) : error;
     } finally {
       this.running.delete(running);
     }
+  }
+
+  #execute(
+    job: Job,
+    threads: Workers<SeedRunner>,
+    onProgress: (progress: SeedProgress) => void,
+    signal: AbortSignal,
+  ): Promise<RunResult> {
+    const { isolation } = job;
+    if (isolation === undefined) return threads.use(signal, (worker) => worker.run(job, onProgress));
+    const isShared = isolation.images.size === 0 && isolation.isAlone !== true;
+    const enclosures = isShared ? this.#sharedEnclosures : this.#enclosures;
+    return enclosures.use(signal, (worker) => worker.run({ ...job, isolation }, onProgress, signal));
   }
 
   async #runTrial(request: TrialRequest, signal: AbortSignal): Promise<TrialResult> {

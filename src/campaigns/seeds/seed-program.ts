@@ -10,14 +10,14 @@ import type { ScriptReplay } from '../trials/replay-script.ts';
 import type { Step } from './determinism.ts';
 import { type SeedResult, isFailing, seedResult } from '../seed-result.ts';
 import { expand } from '../../run/plan/expand.ts';
-import { type RunPlan, type Test, requiredNemesisNames, scriptIn } from '../../run/plan/plan.ts';
-import { run } from '../../run/run.ts';
-import { runSequenceTrial } from '../trials/sequence-trial.ts';
-import { type TrialRequest, type TrialResult, runTrial } from '../trials/trial.ts';
+import { type RunPlan, type Test, requiredNemesisNames } from '../../run/plan/plan.ts';
+import { type TrialRequest, type TrialResult, tryCandidate } from '../trials/candidate.ts';
 import { seedEnvironment } from '../shortcuts.ts';
 import { recordFirstRun } from './first-runs.ts';
 import { type SeedJob, settingsOf, withScript } from './seed-job.ts';
 import { type WorkerTask, loadCatalogue, postToParent, serveJobs } from './serve-jobs.ts';
+import { toGroupKey } from '../../run/facts/failure-identity.ts';
+import { runTrial } from '../trial.ts';
 
 export interface SimulatedJob extends SeedJob {
   /** Whether to also return every simulation step. */
@@ -69,17 +69,17 @@ async function runSeed(job: SimulatedJob): Promise<SeedRun> {
   const { test, cut } = settings;
   const finished = order
     ? await recordFirstRun(order, settings)
-    : await run(needsHash ? settings : { ...settings, environment: seedEnvironment(test) });
+    : await runTrial(needsHash ? settings : { ...settings, environment: seedEnvironment(test) });
   // A violation's symptom names the protocol rule that a node broke. A protocol's first run does not check those rules,
   // so a seed with a violation runs again with the checks on.
   const lacksRules =
     !record && finished.report.outcome.kind === 'violated' && !capabilitiesOf(test.system).isSupervised;
-  const { symptoms, warnings } = (lacksRules ? await run({ ...settings, checksRules: true }) : finished).report;
+  const { symptoms, warnings } = (lacksRules ? await runTrial({ ...settings, checksRules: true }) : finished).report;
   const result = seedResult(finished, requiredNemesisNames(test), cut);
   return {
     result: {
       ...(job.reportsHang === true && !isFailing(result) ? withScript(result, finished.history, test) : result),
-      ...(symptoms && { symptoms }),
+      ...(symptoms && { symptoms, identity: toGroupKey(symptoms) }),
       ...(warnings && { warnings }),
     },
     steps,
@@ -95,12 +95,12 @@ const trialStepLimitMs = 100;
 
 async function runTrialJob({ trial }: TrialJob): Promise<TrialResult> {
   const { plan, failure, stormLimit } = trial;
-  const loops = failure.kind === 'crash' && failure.finding === 'runaway' && plan.pattern.kind === 'script';
+  const loops = failure.kind === 'finding' && failure.finding === 'runaway' && plan.pattern.kind === 'script';
   const environment = simulation({
     ...(stormLimit === undefined ? {} : { stormLimit }),
     ...(loops ? { stepLimitMs: trialStepLimitMs } : {}),
   });
-  return await (scriptIn(plan)?.isSequential === true ? runSequenceTrial : runTrial)(
+  return await tryCandidate(
     trial,
     environment,
     await loadCatalogue({ system: plan.system, source: plan.source ?? undefined }),

@@ -12,6 +12,7 @@ import type { VerdictReason } from '../../report/reasons.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
 import type { Figures } from '../../report/run-summary.ts';
 import { type SeedResult, isConclusive, isFailing, isNewFailure } from '../seed-result.ts';
+import { weigh } from '../../run/judge/evidence.ts';
 
 export interface Counts {
   readonly [name: string]: number;
@@ -23,6 +24,13 @@ export interface InconclusiveReason {
   readonly reason: string;
   /** The structured form of `reason`. */
   readonly cause?: VerdictReason | undefined;
+  readonly seeds: number;
+  readonly first: number;
+}
+
+/** Counts the seeds that had one kind of unexplained observation. `kind` and `reason` are those of the seed `first`. */
+export interface UnexplainedCount extends Pick<SeedResult, 'kind' | 'identity'> {
+  readonly reason: string;
   readonly seeds: number;
   readonly first: number;
 }
@@ -78,8 +86,6 @@ export interface SeedTotals {
    * none.
    */
   readonly commandCounts?: CommandCounts | undefined;
-  /** The first seed in which a race repeatedly had a refusal or an error that no serial order gives. */
-  readonly raceRefusal?: { readonly seed: number; readonly reason: string } | undefined;
   /** The assertions of a store or a node program, if it has any. */
   readonly properties?: readonly Property[] | undefined;
   /** The number of simulated steps, summed over all seeds. */
@@ -93,8 +99,8 @@ export interface SeedTotals {
   /** For each coverage goal, whether any seed met it. */
   readonly coverage: { readonly [name: string]: boolean };
   readonly undecidable: readonly string[];
-  /** The first few seeds with an unknown outcome. */
-  readonly undecided: readonly { readonly seed: number; readonly reason: string }[];
+  /** The unexplained observations, in order of first occurrence. */
+  readonly unexplained: readonly UnexplainedCount[];
   /** The reasons why seeds were inconclusive, in order of first occurrence. */
   readonly doubts: readonly InconclusiveReason[];
   /**
@@ -124,7 +130,6 @@ export interface SeedTotals {
 const maxFailures = 10_000;
 /** The maximum number of different reasons or excuses that are counted. */
 const maxKinds = 1_000;
-const maxUndecided = 3;
 
 export const emptyTotals: SeedTotals = {
   count: 0,
@@ -143,7 +148,7 @@ export const emptyTotals: SeedTotals = {
   inputs: {},
   coverage: {},
   undecidable: [],
-  undecided: [],
+  unexplained: [],
   doubts: [],
   failures: [],
 };
@@ -153,6 +158,7 @@ export function toTotals({ properties, ...result }: SeedResult): SeedTotals {
   const { nemeses, proven, provenVariants, inputs, undecidable, like } = result;
   const [reason] = reasons;
   const conclusive = isConclusive(result);
+  const isUnexplained = weigh(result) === 'unexplained';
   return {
     count: 1,
     first: seed,
@@ -168,7 +174,6 @@ export function toTotals({ properties, ...result }: SeedResult): SeedTotals {
       adminCall: Number('admin' in proven),
     },
     ...(result.commandTally && { commandCounts: result.commandTally.counts }),
-    ...(result.commandTally?.hasRaceRefusal === true && { raceRefusal: { seed, reason: reason ?? '' } }),
     ...(properties && { properties }),
     events: trace?.events ?? 0,
     compared: Number(result.compared),
@@ -178,8 +183,8 @@ export function toTotals({ properties, ...result }: SeedResult): SeedTotals {
     inputs,
     coverage: Object.fromEntries(coverage.map(({ name, met }) => [name, met])),
     undecidable,
-    undecided: kind === 'unknown' ? [{ seed, reason: reason ?? '' }] : [],
-    doubts: conclusive || reason === undefined ? [] : [{ reason, cause: result.cause, seeds: 1, first: seed }],
+    unexplained: isUnexplained ? [{ kind, identity: result.identity, reason: reason ?? '', seeds: 1, first: seed }] : [],
+    doubts: (conclusive && !isUnexplained) || reason === undefined ? [] : [{ reason, cause: result.cause, seeds: 1, first: seed }],
     excuses: isFailing(result) ? [] : result.excuses?.map((excuse) => ({ excuse, seeds: 1, first: seed })),
     checks: isFailing(result) ? [] : result.checks?.map((account) => ({ account, seeds: 1, first: seed })),
     ...(like !== undefined &&
@@ -211,7 +216,6 @@ export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals 
     leaderChanges: sum('leaderChanges'),
     reached: earlier.reached && later.reached && addCounts(earlier.reached, later.reached),
     commandCounts: addCommandCounts(earlier.commandCounts, later.commandCounts),
-    raceRefusal: earlier.raceRefusal ?? later.raceRefusal,
     ...(properties.length > 0 && { properties }),
     events: sum('events'),
     compared: sum('compared'),
@@ -221,7 +225,7 @@ export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals 
     inputs: addCounts(earlier.inputs, later.inputs),
     coverage: mergeCoverage(earlier.coverage, later.coverage),
     undecidable: union(earlier.undecidable, later.undecidable),
-    undecided: concatUpTo(earlier.undecided, later.undecided, maxUndecided),
+    unexplained: mergeCounts(earlier.unexplained, later.unexplained, ({ identity = '' }) => identity),
     doubts: mergeCounts(earlier.doubts, later.doubts, identifyReason),
     excuses: mergeCounts(earlier.excuses ?? [], later.excuses ?? [], identifyExcuse),
     checks: mergeCounts(earlier.checks ?? [], later.checks ?? [], identifyCheck),
@@ -315,6 +319,12 @@ function mergeCounts<Entry extends { readonly seeds: number }>(
   }
   return [...all.values()];
 }
+
+/** Returns the seeds that a command names: those that failed, and the first with each unexplained observation. */
+export const listSeenSeeds = ({ failures, unexplained }: SeedTotals): readonly number[] => [
+  ...failures.map(({ seed }) => seed),
+  ...unexplained.map(({ first }) => first),
+];
 
 /** Returns one example seed for each known failure that occurred. Tolerated failures come last. */
 export const listExamples = ({ alike = [] }: Pick<SeedTotals, 'alike'>): readonly SeedResult[] =>

@@ -6,7 +6,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import { programName } from '../installation.ts';
 import type { SeedResult } from '../seed-result.ts';
 import type { ScriptReplay } from '../trials/replay-script.ts';
-import type { TrialRequest, TrialResult } from '../trials/trial.ts';
+import type { TrialRequest, TrialResult } from '../trials/candidate.ts';
 import type { Step } from './determinism.ts';
 import type { SeedProgress } from './seed-job.ts';
 import type { Job, ScriptJob, SeedRun, SimulatedJob } from './seed-program.ts';

@@ -4,7 +4,7 @@ import { type RunPlan, type Test, scriptIn } from '../../run/plan/plan.ts';
 import { faultsIn } from '../../run/plan/script.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
-import type { RunTrial } from '../trials/trial.ts';
+import type { RunTrial } from '../trials/candidate.ts';
 import { withBriefWait, withFullWait } from './brief-waits.ts';
 import { shrinkSimulation } from './shrink-simulation.ts';
 

@@ -4,7 +4,7 @@ import { instant } from '../../core/time.ts';
 import type { Script } from '../../run/plan/script.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, heal, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
-import type { FailedTrial, RunTrial } from '../trials/trial.ts';
+import type { FailedTrial, RunTrial } from '../trials/candidate.ts';
 import { commandPasses } from './command-passes.ts';
 import { type Problem, Search, Trials } from './search.ts';
 

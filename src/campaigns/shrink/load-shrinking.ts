@@ -4,7 +4,6 @@
  */
 import { type LoadName, loadOf } from '../../run/plan/load.ts';
 import type { Test } from '../../run/plan/plan.ts';
-import { isUnfoundedRead } from '../../run/facts/anomalies.ts';
 import { membersOf } from '../../protocol/store-accessors.ts';
 import { commandPasses } from './command-passes.ts';
 import { programPasses } from './program-passes.ts';
@@ -20,11 +19,6 @@ interface LoadShrinking {
   passes(test: Test): PassPlan;
   /** Returns the fewest nodes to which shrinking may reduce a store. */
   minNodes(test: Test): number;
-  /**
-   * Whether a smaller run with `anomaly` still shows the same failure as the original run, whose anomaly was `original`.
-   * An anomaly is a name such as `stale read`.
-   */
-  allowsAnomaly(anomaly: string | undefined, original: string | undefined): boolean;
 }
 
 const continuous: LoadShrinking = {
@@ -36,9 +30,6 @@ const continuous: LoadShrinking = {
   }),
   // A store's guarantees are declared for the original cluster size, so a failure with fewer nodes may not be a bug.
   minNodes: ({ plan }) => plan.nodes.length,
-  // Removing a write can leave a read of a value that was never written. That is a different failure, unless the original
-  // run had it too.
-  allowsAnomaly: (anomaly, original) => isUnfoundedRead(original) || !isUnfoundedRead(anomaly),
 };
 
 const rounds: LoadShrinking = {
@@ -51,8 +42,6 @@ const rounds: LoadShrinking = {
   // definition sets a node count or lists its members.
   minNodes: ({ system, plan }) =>
     system.nodeCount === undefined && membersOf(system).length === 0 ? 1 : plan.nodes.length,
-  // Random commands often hit several bugs in one run. Require the same anomaly, so that shrinking stays with one bug.
-  allowsAnomaly: (anomaly, original) => anomaly === original,
 };
 
 const byLoad: { readonly [Name in LoadName]: LoadShrinking } = { continuous, rounds };

@@ -6,7 +6,7 @@ import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, heal, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
 import { trimStart } from './passes.ts';
 import { type Problem, Search, Trials } from './search.ts';
-import type { FailedTrial, RunTrial } from '../trials/trial.ts';
+import type { FailedTrial, RunTrial } from '../trials/candidate.ts';
 
 const ms = 1e6;
 

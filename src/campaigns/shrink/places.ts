@@ -12,11 +12,11 @@ import { resolve } from '../../run/plan/expand.ts';
 import { type RunPlan, systemOptionsOf } from '../../run/plan/plan.ts';
 import { unlessAborted } from '../environments.ts';
 import { type InjectAction, faultsIn } from '../../run/plan/script.ts';
-import { withOwnNemeses, runSequenceTrial } from '../trials/sequence-trial.ts';
+import { tryCandidate, withOwnNemeses } from '../trials/candidate.ts';
 import { reopenEnvironment } from '../reopen-environment.ts';
 import { type Candidate, removeFaults, replaceActions, scriptedPlan } from '../trials/edits.ts';
 import { isLoop } from '../trials/failure.ts';
-import type { RunTrial } from '../trials/trial.ts';
+import type { RunTrial } from '../trials/candidate.ts';
 import { IsolatedWorker } from '../seeds/isolated-worker.ts';
 import type { ShrinkSettings } from './saved-result.ts';
 
@@ -108,7 +108,7 @@ export class Places implements AsyncDisposable {
       maxAttempts: 5,
       createRunner: (abandon) =>
         unlessAbandoned(
-          async (request) => await runSequenceTrial(request, await this.openReal(original), catalogue, abandon),
+          async (request) => await tryCandidate(request, await this.openReal(original), catalogue, abandon),
           abandon,
         ),
     };

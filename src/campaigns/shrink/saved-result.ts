@@ -11,16 +11,16 @@ import type { FinishedRun } from '../../run/finish.ts';
 import { resolve } from '../../run/plan/expand.ts';
 import type { RunPlan } from '../../run/plan/plan.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';
-import { run } from '../../run/run.ts';
 import { formatRunCommand, savingSettings } from '../run-test.ts';
 import type { SeedPool } from '../seeds/seed-pool.ts';
-import type { Failure } from '../trials/failure.ts';
 import type { SessionSettings, ShrinkSession } from './shrink-session.ts';
 import type { RunSettings } from '../../run/settings.ts';
+import { type Trial, runTrial } from '../trial.ts';
+import type { FailureSymptom } from '../../report/failure-symptom.ts';
 
 export interface ShrinkSettings extends SessionSettings {
   readonly plan: RunPlan;
-  readonly failure: Failure;
+  readonly failure: FailureSymptom;
   /** The name of the original run in the results folder. */
   readonly from: string | null;
   /** The report of the original run, if it has one. */
@@ -69,14 +69,15 @@ export async function runShrunk(
   session: ShrinkSession,
   plan: RunPlan,
   where: Pick<RunSettings, 'environment' | 'signal'>,
-): Promise<FinishedRun | (ShrinkRunResult & { readonly kind: 'script' })> {
+): Promise<Trial | (ShrinkRunResult & { readonly kind: 'script' })> {
   const test = resolve(plan, settings.catalogue);
   const folder = session.save(plan);
   try {
-    const finished = await run({
+    const finished = await runTrial({
       ...savingSettings(settings),
       ...(folder ? { folder } : { resultsFolder: null }),
       test,
+      expects: settings.failure,
       ...where,
     });
     where.signal.throwIfAborted();

@@ -3,7 +3,7 @@ import { instant, seconds } from '../../core/time.ts';
 import type { PlayedScenario } from '../../run/schedule/failovers/recording.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
-import type { FailedTrial, RunTrial } from '../trials/trial.ts';
+import type { FailedTrial, RunTrial } from '../trials/candidate.ts';
 import { shortenScenarios } from './scenario-search.ts';
 import { Trials } from './search.ts';
 

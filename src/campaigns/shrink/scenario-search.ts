@@ -7,7 +7,7 @@
 import { isPlainRead } from '../../run/facts/final-read-ids.ts';
 import { callsIn, faultsIn } from '../../run/plan/script.ts';
 import type { PlayedScenario } from '../../run/schedule/failovers/recording.ts';
-import type { FailedTrial } from '../trials/trial.ts';
+import type { FailedTrial } from '../trials/candidate.ts';
 import type { Problem } from './search.ts';
 
 /** A run with this many faults is short enough for the passes that edit its script. */

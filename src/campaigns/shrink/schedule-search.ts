@@ -15,28 +15,22 @@ import {
   shortenIdleTime,
   withoutFaults,
 } from '../saved-runs/fault-schedule.ts';
+import type { TrialVerdict } from '../trial.ts';
+import { isSignificant } from '../trials/repeats.ts';
+import type { FailureRate } from '../../run/plan/script.ts';
 
-export type Trial<Run> =
+export type ScheduleTrial<Run> =
   /** `failedAt` is in nanoseconds since the start of the main phase. */
-  | { readonly kind: 'recurred'; readonly failedAt: number; readonly run: Run }
-  | { readonly kind: 'passed' }
-  /** The run is no evidence either way: it failed in another way, or a fault did not take effect. */
-  | { readonly kind: 'inconclusive' }
-  /** The schedule was not run to its end, because time ran out or the search was interrupted. */
-  | { readonly kind: 'skipped' };
+  | { readonly verdict: 'recurred'; readonly failedAt: number; readonly run: Run }
+  /** `skipped` means that the schedule was not run to its end, because time ran out or the search was interrupted. */
+  | { readonly verdict: Exclude<TrialVerdict, 'recurred'> | 'skipped' };
 
 /** Why a schedule is run. */
 export type Purpose =
   | { readonly kind: 'reproduce' | 'shorten' | 'repeat' }
   | { readonly kind: 'remove'; readonly faults: readonly ScriptedFault[] };
 
-export type RunTrial<Run> = (schedule: RecordedSchedule, purpose: Purpose) => Promise<Trial<Run>>;
-
-/** How often the failure recurred when a schedule was repeated. */
-export interface Recurrence {
-  readonly failures: number;
-  readonly runs: number;
-}
+export type RunTrial<Run> = (schedule: RecordedSchedule, purpose: Purpose) => Promise<ScheduleTrial<Run>>;
 
 export interface ShrunkSchedule<Run> {
   readonly schedule: RecordedSchedule;
@@ -46,7 +40,7 @@ export interface ShrunkSchedule<Run> {
    * How often the failure recurred. The first failing run is not counted, because it was selected for failing and would
    * bias the rate.
    */
-  readonly recurrence: Recurrence;
+  readonly recurrence: FailureRate;
   /**
    * For each fault of the schedule: how many runs passed without that fault, and whether this is statistically
    * significant.
@@ -99,8 +93,8 @@ async function reproduce<Run>(
     const batch = candidates;
     for (const schedule of batch) {
       const trial = await runTrial(schedule, { kind: 'reproduce' });
-      if (trial.kind === 'recurred') return { ...trial, schedule };
-      if (trial.kind === 'skipped') candidates = candidates.filter((other) => other !== schedule);
+      if (trial.verdict === 'recurred') return { ...trial, schedule };
+      if (trial.verdict === 'skipped') candidates = candidates.filter((other) => other !== schedule);
     }
   }
   return null;
@@ -147,12 +141,12 @@ async function reduce<Run>(
     if (open.length > 0) steps.push([schedule, { kind: 'repeat' }]);
     for (const [candidate, purpose] of steps) {
       const trial = await runTrial(candidate, purpose);
-      if (trial.kind === 'skipped') return conclude(false);
-      if (trial.kind === 'inconclusive') continue;
+      if (trial.verdict === 'skipped') return conclude(false);
+      if (trial.verdict === 'undecided' || trial.verdict === 'other-failure') continue;
       if (purpose.kind === 'repeat') {
         recurrence.runs++;
-        if (trial.kind === 'recurred') recurrence.failures++;
-      } else if (trial.kind === 'recurred') return { ...trial, schedule: candidate };
+        if (trial.verdict === 'recurred') recurrence.failures++;
+      } else if (trial.verdict === 'recurred') return { ...trial, schedule: candidate };
       else if (purpose.kind === 'remove' && purpose.faults.length === 1)
         for (const fault of purpose.faults) passes.set(fault, (passes.get(fault) ?? 0) + 1);
     }
@@ -167,20 +161,4 @@ function groupsOf(faults: readonly ScriptedFault[]): readonly (readonly Scripted
   for (let size = Math.floor(faults.length / 2); size > 1; size = Math.floor(size / 2))
     for (let from = 0; from < faults.length - 1; from += size) groups.push(faults.slice(from, from + size));
   return groups;
-}
-
-/**
- * A fault counts as necessary for the failure if its p-value is at most this. The threshold is stricter than the usual
- * 0.05, because testing the same fault repeatedly raises the chance of a false positive.
- */
-const significanceLevel = 0.02;
-
-/**
- * Whether the runs show that the failure needs a fault. With the fault, `failures` of `runs` runs failed. Without it,
- * `passes` runs passed and none failed. The p-value is the probability of that split if the fault made no difference.
- */
-function isSignificant({ failures, runs }: Recurrence, passes: number): boolean {
-  let probability = 1;
-  for (let index = 0; index < failures; index++) probability *= (runs - index) / (runs + passes - index);
-  return probability <= significanceLevel;
 }

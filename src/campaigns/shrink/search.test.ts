@@ -5,7 +5,7 @@ import { fakeTest } from '../../run/testing/fake-test.ts';
 import { scriptOf } from '../../run/testing/scripts.ts';
 import { type Candidate, scriptedPlan } from '../trials/edits.ts';
 import { type Problem, Search, Trials, withoutRepeats } from './search.ts';
-import type { FailedTrial, RunTrial, TrialRequest } from '../trials/trial.ts';
+import type { FailedTrial, RunTrial, TrialRequest } from '../trials/candidate.ts';
 import { scriptIn } from '../../run/plan/plan.ts';
 
 const { plan } = fakeTest();

@@ -5,8 +5,9 @@ import type { Recipe } from '../../run/plan/script.ts';
 import { listElections } from '../../run/script/recorded-failure.ts';
 import { type Candidate, scriptedPlan } from '../trials/edits.ts';
 import { alignTo } from '../trials/election-alignment.ts';
-import { type Failure, isLoop } from '../trials/failure.ts';
-import type { FailedTrial, RunTrial, TrialRequest, TrialResult } from '../trials/trial.ts';
+import { isLoop, isStall } from '../trials/failure.ts';
+import type { FailedTrial, RunTrial, TrialRequest, TrialResult } from '../trials/candidate.ts';
+import type { FailureSymptom } from '../../report/failure-symptom.ts';
 
 /** Shrinking stops when it has used up its work or its time. */
 export interface Budget {
@@ -25,8 +26,6 @@ export class Trials {
   limit: number = Infinity;
   /** The total work of all trials. Discarded speculative trials are excluded, so it is independent of the core count. */
   work = 0;
-  /** Whether a failed trial shows the failure that is being shrunk. */
-  isSameFailure: (failed: FailedTrial) => boolean = () => true;
 
   constructor(runners: readonly RunTrial[], budget: Budget) {
     this.#runners = runners;
@@ -63,7 +62,7 @@ export class Trials {
         started.push(trial);
         const { plan, failure, alignment, stormLimit } = next.value;
         const { failed, ...cost } = await runner({ plan, failure, alignment, stormLimit });
-        const isAccepted = failed !== null && this.isSameFailure(failed) && accepts(failed, next.value);
+        const isAccepted = failed !== null && accepts(failed, next.value);
         trial.result = { ...cost, failed: isAccepted ? failed : null };
         isFound ||= trial.result.failed !== null;
         spent += cost.work;
@@ -91,7 +90,7 @@ export function withoutRepeats(runners: readonly RunTrial[]): readonly RunTrial[
   const passed = new Map<string, TrialResult>();
   return runners.map((runner) => async (request) => {
     const key = createHash('sha256')
-      .update(JSON.stringify([request.plan, request.alignment]))
+      .update(JSON.stringify([request.plan, request.alignment, request.failure]))
       .digest('base64');
     const result = passed.get(key) ?? (await runner(request));
     if (result.failed === null) passed.set(key, result);
@@ -102,7 +101,7 @@ export function withoutRepeats(runners: readonly RunTrial[]): readonly RunTrial[
 /** The settings that are shared by all candidates of a search. */
 export interface Problem {
   readonly plan: RunPlan;
-  readonly failure: Failure;
+  readonly failure: FailureSymptom;
   /** The anomaly of the original run before any shrinking, such as `stale read`. */
   readonly anomaly?: string | undefined;
   /** The system's longest timeout in nanoseconds, or an estimate. */
@@ -237,5 +236,5 @@ export class Search {
  */
 export const candidatePlan = ({ plan, failure }: Pick<Problem, 'plan' | 'failure'>, candidate: Candidate): RunPlan => ({
   ...scriptedPlan(plan, candidate),
-  ...(failure.kind === 'stall' ? { stopsEarly: true } : {}),
+  ...(isStall(failure) ? { stopsEarly: true } : {}),
 });

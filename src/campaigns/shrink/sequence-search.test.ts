@@ -5,7 +5,7 @@ import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
 import type { Script } from '../../run/plan/script.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, heal, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
-import type { FailedTrial } from '../trials/trial.ts';
+import type { FailedTrial } from '../trials/candidate.ts';
 import { type SequenceProblem, shrinkSequence } from './sequence-search.ts';
 
 const round = (id: number, ...commands: readonly string[]) => [

@@ -12,18 +12,18 @@ import type { RunSize } from '../../report/shrinkage.ts';
 import type { RunPlan } from '../../run/plan/plan.ts';
 import { type Action, type CallAction, faultsIn } from '../../run/plan/script.ts';
 import { type Candidate, removeFaults, removeNode, withScript } from '../trials/edits.ts';
-import type { Failure } from '../trials/failure.ts';
-import type { RunTrial } from '../trials/trial.ts';
+import type { RunTrial } from '../trials/candidate.ts';
 import { commands, keepLastCommands, laterDumps, listUnrelatedCommands, simplifyCommands } from './command-passes.ts';
 import { removeChunks, removeEach, tryEach } from './delta-debugging.ts';
 import { faults } from './passes.ts';
 import { type Budget, Search, Trials, candidatePlan, withoutRepeats } from './search.ts';
+import type { FailureSymptom } from '../../report/failure-symptom.ts';
 
 export interface SequenceProblem {
   /** The plan that all trials share. Each trial replaces its nodes and its script. */
   readonly plan: RunPlan;
   readonly original: Candidate;
-  readonly failure: Failure;
+  readonly failure: FailureSymptom;
   /** The object, such as a Redis key, whose data differed between two dumps of the store. */
   readonly object: string | undefined;
   /** The command during which the store failed, if there is one. */

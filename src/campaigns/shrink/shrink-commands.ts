@@ -10,7 +10,6 @@ import { UsageError, messageOf } from '../../core/errors.ts';
 import type { Json } from '../../core/json.ts';
 import { runCommand } from '../../core/store-commands.ts';
 import type { StoreSystem } from '../../protocol/system.ts';
-import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize } from '../../report/shrinkage.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { resolve } from '../../run/plan/expand.ts';
@@ -18,27 +17,30 @@ import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
 import { type FailureRate, type Script, faultsIn } from '../../run/plan/script.ts';
 import { formatScriptFile, scriptFile } from '../../run/results/stored-plan.ts';
 import { listTiming } from '../../run/script/recorded-failure.ts';
-import { keepLastCommand, readSequence } from '../../run/script/sequence.ts';
+import { readSequence } from '../../run/script/sequence.ts';
 import { note } from '../events.ts';
 import { type Waits, lengthen, measureWaits } from '../trials/brief-calls.ts';
 import { type Candidate, scriptedPlan } from '../trials/edits.ts';
-import type { Failure } from '../trials/failure.ts';
-import { countRunsToRuleOut } from '../trials/real-script.ts';
-import { findFailureEnd, nameViolations, showsSameFailure, withOwnNemeses } from '../trials/sequence-trial.ts';
-import type { RunTrial } from '../trials/trial.ts';
+import { countNeededPasses } from '../trials/real-script.ts';
+import { findFailureEnd, withOwnNemeses } from '../trials/candidate.ts';
+import type { RunTrial } from '../trials/candidate.ts';
 import { shrinkingOf } from './load-shrinking.ts';
 import { type Place, Places } from './places.ts';
 import { type ShrinkRunResult, type ShrinkSettings, runShrunk, unconfirmed } from './saved-result.ts';
 import { type ShrunkSequence, measureSequence, shrinkSequence } from './sequence-search.ts';
 import type { ShrinkSession } from './shrink-session.ts';
+import { readRace } from '../trials/race-script.ts';
+import { repeat, untilRecurred } from '../trials/repeats.ts';
+import type { Trial } from '../trial.ts';
+import type { FailureSymptom } from '../../report/failure-symptom.ts';
 
 type Settings = ShrinkSettings & { readonly recorded: NonNullable<ShrinkSettings['recorded']> };
 
 /**
- * How many seeds to try when confirming in simulation a script that was shrunk elsewhere. One seed may not be enough,
- * because the failure may depend on which node is the leader.
+ * On how many clusters to try a script that was shrunk elsewhere. One may not be enough, because the failure may depend on
+ * which node is the leader.
  */
-const simulatedSeeds = 3;
+const maxClusters = 3;
 /** To measure how often a script fails on real nodes, it is run 20 times, or until it has failed 5 times. */
 const rateSample: FailureRate = { runs: 20, failures: 5 };
 
@@ -49,19 +51,23 @@ const rateSample: FailureRate = { runs: 20, failures: 5 };
 export async function shrinkCommands(settings: Settings, session: ShrinkSession): Promise<ShrinkRunResult | null> {
   const { plan, failure, recorded } = settings;
   if (recorded.report.commandTally?.needsTiming === true) return null;
-  const all = readSequence(recorded.history, plan, findFailureEnd(recorded.report, failure));
-  const script = recorded.report.commandTally?.isRace === true ? keepLastCommand(all) : all;
+  const race = readRace(plan, recorded);
+  const script = race ?? readSequence(recorded.history, plan, findFailureEnd(recorded.report, failure));
   const original = { nodes: plan.nodes, concurrency: 1, script };
   await using places = new Places(settings, original, session.ended);
-  return await new CommandShrinker(settings, session, places, original).shrink();
+  const shrinker = new CommandShrinker(settings, session, places, original);
+  return await (race === undefined ? shrinker.shrink() : shrinker.saveRace());
 }
 
 /** Returns the size of the original run as its report counts it. `original` itself ends at the failure. */
 function measureOriginal(original: Candidate, { report, history }: Settings['recorded']): RunSize {
   const size = measureSequence(original, history.at(-1)?.time ?? 0);
   const { commandTally: tally, faults } = report;
-  const operations = tally === undefined || tally.isRace === true ? size.operations : tally.counts.commands;
-  return { ...size, faults: faults.length, operations };
+  const counted =
+    tally?.isRace === true
+      ? ({ operations: tally.counts.races?.checked ?? 1, unit: 'race' } as const)
+      : { operations: tally?.counts.commands ?? size.operations };
+  return { ...size, faults: faults.length, ...counted };
 }
 
 class CommandShrinker {
@@ -69,7 +75,6 @@ class CommandShrinker {
   readonly #session: ShrinkSession;
   readonly #places: Places;
   readonly #original: Candidate;
-  readonly #violation: string | undefined;
   /** The environments in which the store could not be run. They are not tried again. */
   readonly #unusable = new Set<Place>();
   #waits: Waits;
@@ -79,7 +84,6 @@ class CommandShrinker {
     this.#session = session;
     this.#places = places;
     this.#original = original;
-    [this.#violation] = nameViolations(settings.recorded.report, settings.failure);
     this.#waits = measureWaits(settings.recorded.history, settings.recorded.report.findings[0]?.at);
   }
 
@@ -99,12 +103,24 @@ class CommandShrinker {
     return typeof result === 'object' ? result : null;
   }
 
+  /** A race needs no shrinking. It only has to recur by itself, where it was found. */
+  async saveRace(): Promise<ShrinkRunResult | null> {
+    const { real, simulated } = this.#places;
+    const size = { ...measureSequence(this.#original, 0), unit: 'race' } as const;
+    const found = { candidate: this.#original, size, isComplete: true };
+    if (real === null) return simulated && (await this.#confirmInSimulation(simulated, found, maxClusters));
+    const where = { environment: await this.#places.openReal(this.#original), signal: this.#session.ended };
+    const result = await this.#saveRecurrence(() => this.#toPlan(real, found), where, maxClusters);
+    if (result === null) this.#session.discard();
+    return result;
+  }
+
   async #shrinkIn(place: Place): Promise<ShrinkRunResult | 'gone' | 'unconfirmed'> {
     const { simulated, real } = this.#places;
     if (this.#session.isOver) return 'gone';
     const found = await this.#tolerate(place, () => this.#search(place));
     if (found === null) return 'gone';
-    const seeds = place === simulated ? 1 : simulatedSeeds;
+    const seeds = place === simulated ? 1 : maxClusters;
     const inSimulation =
       simulated && (await this.#tolerate(simulated, () => this.#confirmInSimulation(simulated, found, seeds)));
     // If the failure was found on real nodes and the simulation has not reproduced it, confirm it on the real nodes.
@@ -137,7 +153,7 @@ class CommandShrinker {
 
   #createRunner(place: Place, abandon: AbortSignal): RunTrial {
     const runner = place.createRunner(abandon);
-    return (request) => runner({ ...request, waits: this.#waits, violation: this.#violation });
+    return (request) => runner({ ...request, waits: this.#waits });
   }
 
   async #search(place: Place): Promise<ShrunkSequence | null> {
@@ -192,19 +208,31 @@ class CommandShrinker {
     };
   }
 
-  #isSame(report: RunReport): boolean {
-    return showsSameFailure(report, { failure: this.#settings.failure, violation: this.#violation });
+  /** Runs and saves plans until the failure recurs, at most `max` times. Returns null if it does not. */
+  async #saveRecurrence(
+    planAt: (index: number) => RunPlan,
+    where: Parameters<typeof runShrunk>[3],
+    max: number,
+  ): Promise<ShrinkRunResult | null> {
+    let unfinished: ShrinkRunResult | null = null;
+    const runOnce = async (index: number): Promise<Trial | null> => {
+      const finished = await runShrunk(this.#settings, this.#session, planAt(index), where);
+      if ('kind' in finished) unfinished = finished;
+      return 'kind' in finished ? null : finished;
+    };
+    const { recurred } = (await repeat(runOnce, untilRecurred(max))).first;
+    return recurred === undefined ? unfinished : { kind: 'shrunk', run: recurred };
   }
 
   async #confirmInSimulation(place: Place, found: ShrunkSequence, seeds: number): Promise<ShrinkRunResult | null> {
     const where = { environment: this.#session.grace.abandoning, signal: new AbortController().signal };
-    for (let index = 0; index < seeds; index++) {
-      const plan = this.#toPlan(place, found, { seed: found.candidate.script.seed + index });
-      const finished = await runShrunk(this.#settings, this.#session, plan, where);
-      if ('kind' in finished) return finished;
-      if (this.#isSame(finished.report)) return { kind: 'shrunk', run: saveTrace(plan, finished) };
-    }
-    return null;
+    const plans = Array.from({ length: seeds }, (_, index) =>
+      this.#toPlan(place, found, { seed: found.candidate.script.seed + index }),
+    );
+    let plan: RunPlan | undefined;
+    const result = await this.#saveRecurrence((index) => (plan = plans[index] as RunPlan), where, seeds);
+    if (result?.kind === 'shrunk') saveTrace(plan as RunPlan, result.run);
+    return result;
   }
 
   async #confirmOnRealNodes(place: Place, found: ShrunkSequence): Promise<ShrinkRunResult | null> {
@@ -221,12 +249,7 @@ class CommandShrinker {
     const isComplete = found.isComplete && rate.failures === rate.runs;
     const plan = this.#toPlan(place, { ...found, isComplete }, { rate });
     const environment = await this.#places.openReal(this.#original);
-    for (let left = countRunsToRuleOut(rate); left > 0; left--) {
-      const finished = await runShrunk(this.#settings, this.#session, plan, { environment, signal });
-      if ('kind' in finished) return finished;
-      if (this.#isSame(finished.report)) return { kind: 'shrunk', run: finished };
-    }
-    return null;
+    return await this.#saveRecurrence(() => plan, { environment, signal }, countNeededPasses(plan));
   }
 
   async #measureRate(place: Place, plan: RunPlan): Promise<FailureRate> {
@@ -234,14 +257,15 @@ class CommandShrinker {
     const { ended } = this.#session;
     const runTrial = this.#createRunner(place, ended);
     note(observer, `The shrunk commands do not fail in simulation. Measuring how often they fail ${place.label}.`);
-    const rate = { runs: 0, failures: 0 };
-    while (rate.runs < rateSample.runs && rate.failures < rateSample.failures) {
+    const runOnce = async () => {
       const { failed } = await runTrial({ plan, failure });
-      if (ended.aborted) break;
-      rate.runs++;
-      if (failed !== null) rate.failures++;
-    }
-    return rate;
+      return ended.aborted ? null : ({ verdict: failed === null ? 'passed' : 'recurred' } as const);
+    };
+    const { counts } = await repeat(
+      runOnce,
+      ({ recurred }, runs) => runs >= rateSample.runs || recurred >= rateSample.failures,
+    );
+    return { runs: counts.recurred + counts.passed, failures: counts.recurred };
   }
 }
 
@@ -249,7 +273,7 @@ class CommandShrinker {
  * Returns the command at which the store failed. For a violation, this is the last command before it. For a crash, it is
  * the command that got no reply.
  */
-function findLastCommand({ report, history }: Settings['recorded'], failure: Failure): Json | undefined {
+function findLastCommand({ report, history }: Settings['recorded'], failure: FailureSymptom): Json | undefined {
   const until = findFailureEnd(report, failure);
   const last = operationsIn(history).findLast(({ f, type, invokedAt }) =>
     until === Infinity ? type === 'info' && f === runCommand : invokedAt < until,
@@ -261,11 +285,9 @@ function findLastCommand({ report, history }: Settings['recorded'], failure: Fai
  * Adds the hash of the simulation's steps to the run's saved script, so that a later replay can detect whether it took
  * the same steps.
  */
-function saveTrace(plan: RunPlan, finished: FinishedRun): FinishedRun {
-  const { folder, report } = finished;
+function saveTrace(plan: RunPlan, { folder, report }: FinishedRun): void {
   const { startedAt, versions, trace } = report;
   const shrunk = plan.shrunk && { ...plan.shrunk, ...(trace && { trace: trace.hash }) };
   const stored = { startedAt, versions, plan: { ...plan, shrunk } };
   folder?.write(scriptFile, formatScriptFile(stored, scriptIn(plan) as Script, folder.path));
-  return finished;
 }

@@ -13,10 +13,10 @@ import { note } from '../events.ts';
 import { copyFailureFile } from '../failure-file.ts';
 import { type Setup, formatRunCommand } from '../run-test.ts';
 import { type SeedResult, isRepeatedBy } from '../seed-result.ts';
-import { findFailure } from '../trials/failure.ts';
 import { shrinkingOf } from './load-shrinking.ts';
 import { type ShrinkSettings, describeScript } from './saved-result.ts';
 import { shrinkRun } from './shrink-run.ts';
+import { findFailure } from '../../run/facts/failure-identity.ts';
 
 export interface FoundFailure extends Pick<ShrinkSettings, 'plan' | 'pool' | 'budget'> {
   /** The name of the failure in messages, such as `seed 7`. */

@@ -20,10 +20,10 @@ import { reopenEnvironment } from '../reopen-environment.ts';
 import { type FailedRun, nameInStore } from '../saved-runs/saved-run.ts';
 import { customResultsFolder } from '../run-test.ts';
 import { describeFailure } from '../trials/failure.ts';
-import { findFailureTime, measureRealRun } from './real-trial.ts';
+import { findFailureTime, measureRealRun } from './real-size.ts';
 import { type ShrunkSchedule, shrinkSchedule } from './schedule-search.ts';
 import { type ShrinkResult, giveUp } from './shrink-result.ts';
-import { Trials, estimateOverhead } from './shrink-trials.ts';
+import { ScheduleTrials, estimateOverhead } from './shrink-trials.ts';
 
 /** The default time limit: `seconds`, or the time that `runs` runs of the original length take, whichever is longer. */
 const defaultLimit = { seconds: 600, runs: 20 };
@@ -47,7 +47,7 @@ export async function shrinkOnRealNodes(
   note(observer, describeTimeLimit(timeLimit, runSeconds));
   for (const line of describeTargets(schedule)) note(observer, line);
   const chosen = await reopenEnvironment(original, options, observer, signal);
-  using trials = new Trials({ original, chosen, timeLimit, observer, signal });
+  using trials = new ScheduleTrials({ original, chosen, timeLimit, observer, signal });
   const shrunk = await shrinkSchedule(schedule, failedAt, (candidate, purpose) => trials.run(candidate, purpose));
   if (shrunk === null) return giveUp(describeNoResult(trials.count, signal.aborted));
   const run = await save(original, shrunk.run, toShrinkage(original, before, shrunk));

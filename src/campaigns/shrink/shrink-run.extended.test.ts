@@ -8,7 +8,7 @@ import { simulated } from '../environments.ts';
 import { planTest } from '../run-test.ts';
 import type { SeedPool } from '../seeds/seed-pool.ts';
 import { shrinkRun } from './shrink-run.ts';
-import { runTrial } from '../trials/trial.ts';
+import { runTrial } from '../trials/candidate.ts';
 
 /** Returns the kind of the result, and the seconds that it took on the fake clock. */
 async function shrinkFor30Seconds(trialRunners: SeedPool['trialRunners']): Promise<readonly [string, number]> {

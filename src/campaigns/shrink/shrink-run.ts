@@ -5,7 +5,7 @@ import { describeUnrepeatable } from '../../run/plan/command.ts';
 import { resolve } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { programName } from '../installation.ts';
-import { requireShrinkable, showsFailure } from '../trials/failure.ts';
+import { isStall, requireShrinkable } from '../trials/failure.ts';
 import { withScriptOutcome } from './bug-script.ts';
 import { type ShrinkRunResult, type ShrinkSettings, runShrunk } from './saved-result.ts';
 import { shrinkCommands } from './shrink-commands.ts';
@@ -55,13 +55,13 @@ async function shrinkTimedScript(
   // Check for nondeterminism. Shrinking a stall uses shorter waits, so it may never have repeated the original run
   // exactly. Compare the traces of the shrunk script's last trial and of its saved run instead.
   const traces = new Set([plan.shrunk?.trace ?? [], finished.report.trace?.hash ?? []].flat());
-  const hasChanged = failure.kind === 'stall' && !hasAbandonedTrials && traces.size > 1;
+  const hasChanged = isStall(failure) && !hasAbandonedTrials && traces.size > 1;
   const warnings = [warning ?? (hasChanged ? otherSteps : []), finished.warnings].flat();
-  if (showsFailure(finished.report, failure)) return { kind: 'shrunk', run: { ...finished, warnings } };
+  if (finished.verdict === 'recurred') return { kind: 'shrunk', run: { ...finished, warnings } };
   session.discard();
   // The saved run did not fail. That is no error if trials were aborted, because the script may never have been
   // verified.
-  if (hasAbandonedTrials) return { kind: 'unfinished' };
+  if (hasAbandonedTrials || session.isOver) return { kind: 'unfinished' };
   const problem = 'The shrunk run did not fail when it was repeated.';
   const limit = describeUnrepeatable(resolve(plan, settings.catalogue), programName());
   if (limit !== null) return { kind: 'unrepeatable', reason: `${problem} ${limit}` };

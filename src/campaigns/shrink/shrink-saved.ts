@@ -7,9 +7,7 @@ import { traitsOf } from '../../core/environment-traits.ts';
 import { formatDuration } from '../../core/time-format.ts';
 import { seconds } from '../../core/time.ts';
 import { resolve } from '../../run/plan/expand.ts';
-import { type Test, scriptIn } from '../../run/plan/plan.ts';
-import { readRecording } from '../../run/results/read-run.ts';
-import { run } from '../../run/run.ts';
+import { scriptIn } from '../../run/plan/plan.ts';
 import { type Observer, note } from '../events.ts';
 import { GracePeriod } from '../grace-period.ts';
 import { programName } from '../installation.ts';
@@ -17,15 +15,18 @@ import { kindOf } from '../kinds/kind-of.ts';
 import type { ShrinkOptions } from '../options.ts';
 import { reopenEnvironment } from '../reopen-environment.ts';
 import { displayPath } from '../saved-runs/real-runs.ts';
-import { type SavedRun, findOriginal, nameInStore, resolveSaved } from '../saved-runs/saved-run.ts';
+import { type SavedRun, findOriginal, nameInStore, readRecorded, resolveSaved } from '../saved-runs/saved-run.ts';
 import { formatRunCommand, savingSettings } from '../run-test.ts';
 import { SeedPool } from '../seeds/seed-pool.ts';
-import { type Failure, describeFailure, findFailure } from '../trials/failure.ts';
+import { describeFailure } from '../trials/failure.ts';
 import { repeatUntilFailure } from '../trials/real-script.ts';
 import { shrinkingOf } from './load-shrinking.ts';
-import { type ShrinkSettings, describeScript } from './saved-result.ts';
+import { describeScript } from './saved-result.ts';
 import { type ShrinkResult, giveUp } from './shrink-result.ts';
 import { shrinkRun } from './shrink-run.ts';
+import { runTrial } from '../trial.ts';
+import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import { findFailure } from '../../run/facts/failure-identity.ts';
 
 /**
  * Shrinks a saved run or a script file. `known` is the failure according to the saved report. If it is null, the function
@@ -33,7 +34,7 @@ import { shrinkRun } from './shrink-run.ts';
  */
 export async function shrinkSavedRun(
   saved: SavedRun,
-  known: Failure | null,
+  known: FailureSymptom | null,
   { for: timeLimit, jobs = availableParallelism(), pull }: ShrinkOptions,
   observer: Observer,
   signal: AbortSignal,
@@ -51,10 +52,10 @@ export async function shrinkSavedRun(
   using grace = new GracePeriod(signal, test.system, deadline);
   const repeat = async () => {
     const unsaved = { ...savingSettings(saved), resultsFolder: null, test, signal };
-    if (!isReal) return await run({ ...unsaved, environment: grace.cuttingOff });
+    if (!isReal) return await runTrial({ ...unsaved, environment: grace.cuttingOff });
     const limited = AbortSignal.any([signal, ...(deadline === undefined ? [] : [deadline])]);
     const { environment } = await reopenEnvironment(saved, { pull }, observer, signal);
-    return (await repeatUntilFailure(plan, () => run({ ...unsaved, environment, signal: limited }))).shown;
+    return (await repeatUntilFailure(plan, () => runTrial({ ...unsaved, environment, signal: limited }))).shown;
   };
   const repeated = known === null ? await repeat() : undefined;
   const failure = repeated === undefined ? known : findFailure(repeated.report);
@@ -67,7 +68,7 @@ export async function shrinkSavedRun(
   // If the input is already a shrunk run, link the result to the original run, not to the input.
   const from = plan.shrunk === undefined ? nameInStore(saved) : findOriginal(saved);
   const budget = timeLimit === undefined ? 'shrink' : Math.max(0.001, timeLimit - (performance.now() - start) / 1000);
-  const recorded = shrinkingOf(test).isSequence ? (repeated ?? readRecorded(saved, test)) : undefined;
+  const recorded = shrinkingOf(test).isSequence ? (repeated ?? readRecorded(saved)) : undefined;
   const result = await shrinkRun(
     { plan, failure, from, original: saved.report, recorded, catalogue, store, pool, pull, budget, observer },
     signal,
@@ -93,9 +94,4 @@ export async function shrinkSavedRun(
     });
   await observer.writeReports(result.run, 'result');
   return result;
-}
-
-function readRecorded({ folder, catalogue, report }: SavedRun, { plan }: Test): ShrinkSettings['recorded'] {
-  const { recording } = readRecording(folder, catalogue, programName(), plan.source ?? undefined);
-  return report === null ? undefined : { report, history: recording.events };
 }

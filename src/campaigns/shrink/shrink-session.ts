@@ -13,7 +13,7 @@ import { GracePeriod } from '../grace-period.ts';
 import { kindOf } from '../kinds/kind-of.ts';
 import type { ShrinkingCommand } from '../kinds/kind.ts';
 import { type Setup, savingSettings } from '../run-test.ts';
-import type { RunTrial } from '../trials/trial.ts';
+import type { RunTrial } from '../trials/candidate.ts';
 import type { Budget } from './search.ts';
 
 export interface SessionSettings extends Pick<Setup, 'catalogue' | 'store' | 'keepData' | 'observer'> {

@@ -5,7 +5,7 @@ import { faultsIn } from '../../run/plan/script.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, heal, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
 import { shrinkSimulation } from './shrink-simulation.ts';
-import type { FailedTrial, RunTrial } from '../trials/trial.ts';
+import type { FailedTrial, RunTrial } from '../trials/candidate.ts';
 
 const ms = 1e6;
 

@@ -6,7 +6,6 @@
  * `--fault-pattern failovers`, it instead starts by replaying only a few of the run's failovers (see
  * scenario-search.ts).
  */
-import { type NodeWarning, warningKinds } from '../../core/observed/node-warnings.ts';
 import { UsageError } from '../../core/errors.ts';
 import { readDump, runCommand } from '../../core/store-commands.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
@@ -26,19 +25,20 @@ import { markFailed } from '../../run/script/recorded-failure.ts';
 import { callsIn, faultsIn } from '../../run/plan/script.ts';
 import { kindOf } from '../kinds/kind-of.ts';
 import { type Candidate, filterDraws, withScript } from '../trials/edits.ts';
-import type { Failure } from '../trials/failure.ts';
+import { isStall } from '../trials/failure.ts';
 import { toRecipe } from '../trials/recipes.ts';
 import { type Pass, type PassPlan, removeIncidentalCauses, removeSingleCauses } from './passes.ts';
 import { shortenScenarios } from './scenario-search.ts';
 import { type Problem, Search, Trials, candidatePlan, withoutRepeats } from './search.ts';
-import type { FailedTrial, TrialRequest } from '../trials/trial.ts';
+import type { FailedTrial, TrialRequest } from '../trials/candidate.ts';
 import { withBriefWait, withFullWait } from './brief-waits.ts';
 import type { SearchTools } from './shrink-session.ts';
 import { shrinkingOf } from './load-shrinking.ts';
+import { type FailureSymptom, matches } from '../../report/failure-symptom.ts';
 
 export interface SimulationOptions extends SearchTools {
   readonly test: Test;
-  readonly failure: Failure;
+  readonly failure: FailureSymptom;
   /** The name of the run in the results folder. */
   readonly from: string | null;
   /**
@@ -80,7 +80,8 @@ const searchSteps = [
 /** Returns the plan of the shrunk run, or null if the run does not have the failure when it is repeated. */
 export async function shrinkSimulation(options: SimulationOptions): Promise<RunPlan | null> {
   const { test, failure, runners, budget, onProgress, onStage } = options;
-  if (failure.kind !== 'stall' || !kindOf(test.system).shrinking.keepsCluster) return await shrinkPlan(options);
+  if (failure.kind === 'violation' && failure.changesData === true) return await shrinkLoss(options, failure);
+  if (!isStall(failure) || !kindOf(test.system).shrinking.keepsCluster) return await shrinkPlan(options);
   const trials = new Trials(runners.slice(0, 1), { ...budget, work: Infinity });
   const replayed = test.plan.pattern.kind === 'script' ? await trials.findFirst([{ plan: test.plan, failure }]) : null;
   const brief = withBriefWait(test.plan, replayed?.failed.settledAt);
@@ -105,65 +106,69 @@ export async function shrinkSimulation(options: SimulationOptions): Promise<RunP
   return { ...plan, shrunk: plan.shrunk && { ...plan.shrunk, trace: confirmed.failed.trace } };
 }
 
-async function shrinkPlan(options: SimulationOptions): Promise<RunPlan | null> {
-  const { test, failure, runners, budget, onProgress, onStage } = options;
+/**
+ * Shrinks a failure that loses or changes data. Trials are cheaper without the final reads, but a lost write then looks like
+ * a stale read. The first attempt therefore accepts any violation of the claim, and restores the final reads at its end. If
+ * the data is then no longer lost, a second attempt requires the loss in every trial.
+ */
+async function shrinkLoss(
+  options: SimulationOptions,
+  { changesData: _, ...anyHarm }: FailureSymptom & { readonly kind: 'violation' },
+): Promise<RunPlan | null> {
+  const { budget } = options;
+  const timeUsed = (): number => budget.timeUsed() / limits.reduce;
+  const quick = await reducePlan({ ...options, budget: { ...budget, timeUsed } }, anyHarm);
+  if (quick === null || matches(quick.found, options.failure, 'harm')) return quick?.plan ?? null;
+  // Without time for a second attempt, the run that saves the result decides whether it has kept the loss.
+  return budget.timeUsed() >= 1 ? quick.plan : await shrinkPlan(options);
+}
+
+const shrinkPlan = async (options: SimulationOptions): Promise<RunPlan | null> =>
+  (await reducePlan(options, options.failure))?.plan ?? null;
+
+/** Returns the smallest run that matches `sought`, and that run's own failure. */
+async function reducePlan(
+  options: SimulationOptions,
+  sought: FailureSymptom,
+): Promise<{ readonly plan: RunPlan; readonly found: FailureSymptom } | null> {
+  const { test, runners, budget, onProgress, onStage } = options;
   const { plan } = test;
-  const passes = shrinkingOf(test).passes(test);
+  const { keepsCluster: isStore } = kindOf(test.system).shrinking;
+  const isSlow = capabilitiesOf(test.system).isSupervised;
+  const trials = new Trials(isSlow ? withoutRepeats(runners) : runners, budget);
+  // The first recording is not subject to the budget, so that there is always a result.
+  const original = (await trials.findFirst([{ plan, failure: sought }]))?.failed;
+  if (original === undefined) return null;
+  options.onRepeat?.(original.trace);
+  const replayed = await replayRecording({ plan, failure: sought, trials }, original);
   let smallest = Infinity;
   const onChange = ({ problem, best, result }: Search): void => {
     if (cost(best) > smallest) return;
     smallest = cost(best);
-    const known = { from: options.from, before, isComplete: false };
-    onProgress?.(measure(best), () => describePlan(problem, best, result, known, false));
+    onProgress?.(measure(best), () => describePlan(problem, best, result, { ...known, isComplete: false }, false));
   };
-  const { shrinking } = kindOf(test.system);
-  const isSlow = capabilitiesOf(test.system).isSupervised;
-  const trials = new Trials(isSlow ? withoutRepeats(runners) : runners, budget);
-  const pace = paceIn(plan) ?? shrinking.pace(test);
-  // The first recording is not subject to the budget, so that there is always a result.
-  const original = await trials.findFirst([{ plan, failure }]);
-  if (original === null) return null;
-  options.onRepeat?.(original.failed.trace);
-  trials.isSameFailure = (one) => shrinkingOf(test).allowsAnomaly(one.anomaly, original.failed.anomaly);
-  const anomaly = plan.shrunk?.anomaly?.before ?? original.failed.anomaly;
-  const readyAt = shrinking.keepsCluster ? original.failed.script.actions[0]?.at : undefined;
-  const allows = shrinking.keepsCluster ? keepsCluster(shrinkingOf(test).minNodes(test), readyAt) : claimsChecker(test);
-  const problem: Problem = {
-    plan,
-    failure,
-    anomaly,
-    pace,
-    isSlow,
-    readyAt,
-    allows,
-    trials,
-    onChange,
-    recipe: toRecipe(plan, failure, original.failed),
-  };
-  const replayed = await startSearch(problem, original.failed);
-  // A node may have broken a protocol rule before the failure, for example by voting twice. Smaller runs must then
-  // break that rule too, or a more fundamental one. Require this only if the replay shows the same rule: some rules are
-  // detected by polling the nodes, which a script does not do.
-  const { rule } = original.failed;
-  const { isSameFailure } = trials;
-  if (rule !== undefined && replayed?.result.rule === rule)
-    trials.isSameFailure = (one) => isSameFailure(one) && isAsFundamental(one.rule, rule);
+  const failure = withRule(sought, original.found, replayed?.failed.found);
+  const problem = { ...describeProblem(test, failure, original), isSlow, trials, onChange };
   const others = new OtherRuns(problem);
   // When a stall is replayed, too few calls may fail for it to count as a stall. In that case, look for the stall in
   // another run.
-  const first = replayed ?? (await others.find(Infinity, searchSteps[2].limit));
+  const first = replayed
+    ? new Search(problem, replayed.request.candidate, replayed)
+    : await others.find(Infinity, searchSteps[2].limit);
   if (first === null) return null;
-  const size = measure(replayed?.best ?? { ...plan, script: original.failed.script });
+  const size = measure(replayed ? first.best : { ...plan, script: original.script });
   const before = plan.shrunk?.before ?? {
     ...size,
     faults: options.faults ?? size.faults,
     operations: (plan.fullStallTime && options.operations) ?? size.operations,
   };
+  const known = { from: options.from, before, failure: options.failure };
   onChange(first);
   onStage?.('Trying fewer scenarios');
-  const shorter = shrinking.keepsCluster ? await startWithFewerScenarios(problem, original.failed) : null;
+  const shorter = isStore ? await startWithFewerScenarios(problem, original) : null;
   onStage?.('Removing faults and calls');
-  const best = await findSmallest(shorter ?? first, shrinking.keepsCluster ? null : others, passes);
+  const passes = shrinkingOf(test).passes(test);
+  const best = await findSmallest(shorter ?? first, isStore ? null : others, passes);
   if (!isSlow) await best.apply(removeIncidentalCauses);
   await reduceFinely(best, passes);
   const reducedCost = trials.isOver ? null : cost(best.best);
@@ -175,18 +180,43 @@ async function shrinkPlan(options: SimulationOptions): Promise<RunPlan | null> {
   trials.limit = 1;
   const areNeeded = await removeSingleCauses(best);
   trials.limit = Infinity;
-  await restoreFinalReads(best, original.failed.anomaly, needsFinalReads(options));
+  await restoreFinalReads(best, anomalyOf(original), needsFinalReads(options));
   const isComplete = areNeeded && reducedCost !== null && cost(best.best) <= reducedCost;
-  return await toPlan(best, { from: options.from, before, isComplete }, areNeeded);
+  return { plan: await toPlan(best, { ...known, isComplete }, areNeeded), found: best.result.found };
+}
+
+const anomalyOf = ({ found }: FailedTrial): string | undefined =>
+  found.kind === 'violation' ? found.anomaly : undefined;
+
+/**
+ * A node may have broken a protocol rule before the failure, for example by voting twice. Smaller runs must then break that
+ * rule too. Require this only if the replay shows the same rule: some rules are detected by polling the nodes, which a
+ * script does not do.
+ */
+function withRule(sought: FailureSymptom, ...runs: readonly (FailureSymptom | undefined)[]): FailureSymptom {
+  const [rule, replayed] = runs.map((one) => (one?.kind === 'case' ? undefined : one?.rule));
+  return sought.kind !== 'case' && rule !== undefined && rule === replayed ? { ...sought, rule } : sought;
+}
+
+function describeProblem(test: Test, failure: FailureSymptom, original: FailedTrial) {
+  const { plan } = test;
+  const { shrinking } = kindOf(test.system);
+  const readyAt = shrinking.keepsCluster ? original.script.actions[0]?.at : undefined;
+  return {
+    plan,
+    failure,
+    anomaly: plan.shrunk?.anomaly?.before ?? anomalyOf(original),
+    pace: paceIn(plan) ?? shrinking.pace(test),
+    readyAt,
+    allows: shrinking.keepsCluster ? keepsCluster(shrinkingOf(test).minNodes(test), readyAt) : claimsChecker(test),
+    recipe: toRecipe(plan, failure, original),
+  };
 }
 
 const needsFinalReads = ({ test, failure }: SimulationOptions): boolean =>
   kindOf(test.system).shrinking.needsFinalReads &&
   failure.kind === 'violation' &&
-  (test.workload.property !== undefined || failure.model === 'total-queue');
-
-const isAsFundamental = (kind: NodeWarning['kind'] | undefined, than: NodeWarning['kind']): boolean =>
-  kind !== undefined && warningKinds.indexOf(kind) <= warningKinds.indexOf(than);
+  (test.workload.property !== undefined || failure.claim === 'total-queue');
 
 /**
  * Shrinking may have removed the final reads. This function tries to restore them in two cases:
@@ -195,32 +225,35 @@ const isAsFundamental = (kind: NodeWarning['kind'] | undefined, than: NodeWarnin
  *   passes once the bug is fixed.
  */
 async function restoreFinalReads(search: Search, anomaly: string | undefined, areNeeded: boolean): Promise<void> {
-  const isRequired = search.result.anomaly !== anomaly || areNeeded;
+  const isRequired = anomalyOf(search.result) !== anomaly || areNeeded;
   // A stale read may really be a lost write, which the final reads would reveal. Try them even if the original run also
   // reported a stale read, because later writes in that run may have overwritten the key and hidden the loss.
-  const mayBeLost = search.result.anomaly === staleRead;
+  const mayBeLost = anomalyOf(search.result) === staleRead;
   if (!(isRequired || mayBeLost) || search.best.script.ending.kind !== 'stop') return;
   const candidate = withScript(search.best, { ending: { kind: 'recover' } });
   await search.tryInOrder(
     [candidate],
-    (failed) => (isRequired && failed.anomaly === anomaly) || (mayBeLost && failed.anomaly === lostWrite),
+    (failed) => (isRequired && anomalyOf(failed) === anomaly) || (mayBeLost && anomalyOf(failed) === lostWrite),
   );
 }
 
-/**
- * Starts a search by replaying a recording. Prefers `flatScript`, which has as few phases as possible, because all its
- * calls and faults can be removed.
- */
-async function startSearch(problem: Problem, { script, flatScript }: FailedTrial): Promise<Search | null> {
-  const { plan, failure, trials } = problem;
+/** Replays a recording. Prefers `flatScript`, which has as few phases as possible, because all its actions can be removed. */
+function replayRecording(
+  { plan, failure, trials }: Pick<Problem, 'plan' | 'failure' | 'trials'>,
+  { script, flatScript }: FailedTrial,
+) {
   const candidates = [...(flatScript === null ? [] : [flatScript]), script].map((one): Candidate => ({
     nodes: plan.nodes,
     concurrency: plan.concurrency,
     script: one,
   }));
-  const found = await trials.findFirst(
+  return trials.findFirst(
     candidates.map((candidate) => ({ plan: candidatePlan({ plan, failure }, candidate), failure, candidate })),
   );
+}
+
+async function startSearch(problem: Problem, recording: FailedTrial): Promise<Search | null> {
+  const found = await replayRecording(problem, recording);
   return found && new Search(problem, found.request.candidate, found);
 }
 
@@ -311,7 +344,7 @@ function shortRun({ plan, failure }: Problem, seed: number): TrialRequest {
     plan.pattern.kind === 'churn'
       ? { pattern: { ...plan.pattern, changes: Math.min(plan.pattern.changes, 6) } }
       : { timeLimit: nanoseconds(Math.min(plan.timeLimit, 5 * pace)) };
-  return { plan: { ...plan, ...shorter, seed, liveness: plan.liveness && failure.kind === 'stall' }, failure };
+  return { plan: { ...plan, ...shorter, seed, liveness: plan.liveness && isStall(failure) }, failure };
 }
 
 async function runPasses(search: Search, passes: readonly Pass[]): Promise<void> {
@@ -358,10 +391,13 @@ const keepsCluster =
   ({ nodes, script }) =>
     nodes.length >= minNodes && (script.actions[0] ?? script.end).at >= readyAt;
 
+/** What is known about a result besides its script. `failure` is the failure of the original run. */
+type Known = Pick<Shrinkage, 'from' | 'before' | 'isComplete'> & Pick<SimulationOptions, 'failure'>;
+
 /** Drops the recorded random draws that the failure does not need, and returns the final plan. */
 async function toPlan(
   { problem, best, tried, result }: Search,
-  known: Pick<Shrinkage, 'from' | 'before' | 'isComplete'>,
+  known: Known,
   areNeeded: boolean,
 ): Promise<RunPlan> {
   const { plan, failure, trials } = problem;
@@ -375,7 +411,7 @@ async function toPlan(
   ];
   const found = await trials.findFirst(
     lean.map((candidate) => ({ plan: candidatePlan({ plan, failure }, candidate), failure, candidate })),
-    ({ unconfirmed, anomaly }) => unconfirmed.length <= result.unconfirmed.length && anomaly === result.anomaly,
+    (failed) => failed.unconfirmed.length <= result.unconfirmed.length && anomalyOf(failed) === anomalyOf(result),
   );
   return describePlan(problem, found?.request.candidate ?? best, found?.failed ?? result, known, areNeeded);
 }
@@ -384,18 +420,23 @@ async function toPlan(
 function describePlan(
   { plan, failure, anomaly: before, recipe }: Problem,
   candidate: Candidate,
-  { trace, roles, settledAt, anomaly: after }: FailedTrial,
-  known: Pick<Shrinkage, 'from' | 'before' | 'isComplete'>,
+  result: FailedTrial,
+  { failure: original, ...known }: Known,
   areNeeded: boolean,
 ): RunPlan {
-  const failed = { ...markFailed(candidate.script, plan, roles), recipe };
+  const { trace, roles, settledAt } = result;
+  // If the trial has not shown the original harm, only the final reads can still show it.
+  const gainsReads = !matches(result.found, original, 'harm') && candidate.script.ending.kind === 'stop';
+  const after = gainsReads ? before : anomalyOf(result);
+  const ending = gainsReads ? ({ kind: 'recover' } as const) : candidate.script.ending;
+  const failed = { ...markFailed(candidate.script, plan, roles), recipe, ending };
   const script = failure.kind === 'violation' ? { ...failed, needsSuccess: true as const } : failed;
   const nemeses = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
   const shrunk: Shrinkage = {
     ...known,
     // Omit the trace of a trial that used a shortened wait for recovery. The saved plan waits longer, so its trace
     // differs.
-    ...(plan.fullStallTime === undefined && { trace }),
+    ...(plan.fullStallTime === undefined && !gainsReads && { trace }),
     ...(script.seed === (scheduleIn(plan)?.seed ?? plan.seed) ? {} : { seed: script.seed }),
     after: measure(candidate),
     ...(before === undefined || after === undefined || before === after ? {} : { anomaly: { before, after } }),

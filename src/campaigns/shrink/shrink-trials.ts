@@ -12,8 +12,9 @@ import { rerun, scheduleFile } from '../saved-runs/real-runs.ts';
 import type { FailedRun } from '../saved-runs/saved-run.ts';
 import { type RecordedSchedule, withSchedule } from '../saved-runs/fault-schedule.ts';
 import { ScratchRuns, removeFolder } from '../scratch-runs.ts';
-import { judgeTrial } from './real-trial.ts';
-import type { Purpose, Trial } from './schedule-search.ts';
+import { findFailureTime } from './real-size.ts';
+import type { Purpose, ScheduleTrial } from './schedule-search.ts';
+import type { Trial } from '../trial.ts';
 
 export interface TrialSettings {
   readonly original: FailedRun;
@@ -24,7 +25,7 @@ export interface TrialSettings {
   readonly signal: AbortSignal;
 }
 
-export class Trials implements Disposable {
+export class ScheduleTrials implements Disposable {
   readonly #settings: TrialSettings;
   readonly #scratch: ScratchRuns;
   readonly #deadline: number;
@@ -52,26 +53,28 @@ export class Trials implements Disposable {
   }
 
   /** Runs one trial. The folder of a failing run is kept only until a smaller run fails. */
-  async run(schedule: RecordedSchedule, purpose: Purpose): Promise<Trial<FinishedRun>> {
+  async run(schedule: RecordedSchedule, purpose: Purpose): Promise<ScheduleTrial<FinishedRun>> {
     const { original, observer } = this.#settings;
     const start = performance.now();
     const mainPhase = inSeconds(schedule.timeLimit);
     const isTooLong = start + (mainPhase + this.#overhead) * 1000 > this.#deadline;
     const finished = isTooLong || this.#hasFailed || this.#signal.aborted ? null : await this.#execute(schedule);
-    if (finished === null || this.#signal.aborted) return { kind: 'skipped' };
+    if (finished === null || this.#signal.aborted) return { verdict: 'skipped' };
     this.#count++;
     this.#overhead = Math.max(0, (performance.now() - start) / 1000 - mainPhase);
-    const trial = judgeTrial(finished, original.failure);
     const left = formatDuration(Math.max(0, Math.round(this.#deadline - performance.now())) * 1e6);
     note(
       observer,
-      `Run ${this.#count}, ${describePurpose(schedule, purpose)}: ${describeTrial(trial, finished)} (${left} left)`,
+      `Run ${this.#count}, ${describePurpose(schedule, purpose)}: ${describeTrial(finished)} (${left} left)`,
     );
+    const { verdict } = finished;
     const path = finished.folder?.path ?? null;
-    const isSmallest = trial.kind === 'recurred' && purpose.kind !== 'repeat';
+    const isSmallest = verdict === 'recurred' && purpose.kind !== 'repeat';
     removeFolder(isSmallest ? this.#kept : path);
     if (isSmallest) this.#kept = path;
-    return trial;
+    return verdict === 'recurred'
+      ? { verdict, failedAt: findFailureTime(finished, original.failure), run: finished }
+      : { verdict };
   }
 
   [Symbol.dispose](): void {
@@ -82,12 +85,12 @@ export class Trials implements Disposable {
    * Runs a schedule, and returns null if the run was aborted. After an error, also returns null if an earlier trial has
    * a result to save, and otherwise throws.
    */
-  async #execute(schedule: RecordedSchedule): Promise<FinishedRun | null> {
+  async #execute(schedule: RecordedSchedule): Promise<Trial | null> {
     const { original: saved, chosen, observer } = this.#settings;
     // Turn off --stop-early, so that every trial injects all of its faults.
     const plan = { ...withSchedule(saved.plan, schedule, scheduleFile(saved)), stopsEarly: undefined };
     try {
-      const finished = await rerun({ saved, chosen, plan, resultsFolder: this.#scratch.path, observer }, this.#signal);
+      const finished = await rerun({ saved, chosen, plan, resultsFolder: this.#scratch.path, observer, expects: saved.failure }, this.#signal);
       if (finished.saveError !== null) throw new MachineError(finished.saveError);
       for (const warning of finished.warnings) note(observer, `Warning: ${warning}`);
       return finished;
@@ -113,8 +116,8 @@ function describePurpose({ faults, timeLimit }: RecordedSchedule, purpose: Purpo
   return `without ${isSingle ? `${only.nemesis} ${only.targets}` : pluralize(purpose.faults.length, 'fault')}`;
 }
 
-function describeTrial({ kind }: Trial<FinishedRun>, { report: { outcome } }: FinishedRun): string {
-  if (kind === 'recurred') return 'the failure recurred';
-  if (kind === 'passed') return 'no failure';
+function describeTrial({ verdict, report: { outcome } }: Trial): string {
+  if (verdict === 'recurred') return 'the failure recurred';
+  if (verdict === 'passed') return 'no failure';
   return `not counted. ${outcome.exitCode === 1 ? outcome.headline : (outcome.reasons[0] ?? outcome.headline)}`;
 }

@@ -7,9 +7,10 @@ import type { Observer } from '../events.ts';
 import { programName } from '../installation.ts';
 import type { ShrinkOptions } from '../options.ts';
 import type { FailedRun, SavedRun } from '../saved-runs/saved-run.ts';
-import { findFailure, requireShrinkable } from '../trials/failure.ts';
+import { requireShrinkable } from '../trials/failure.ts';
 import { shrinkingOf } from './load-shrinking.ts';
 import type { ShrinkResult } from './shrink-result.ts';
+import { findFailure } from '../../run/facts/failure-identity.ts';
 
 /**
  * Whether shrinking can turn the run into a script and edit individual calls. This works for simulated runs, and for

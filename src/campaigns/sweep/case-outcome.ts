@@ -11,6 +11,7 @@ import { type SeedResult, isConclusive, isFailing } from '../seed-result.ts';
 import { concurrentCalls } from './network/message-target.ts';
 import { type PlannedCase, isMessageCase } from './stages.ts';
 import { type CaseOutcome, type CaseResult, isMessageResult, type CaseIdentity, isFinding } from './results.ts';
+import { weigh } from '../../run/judge/evidence.ts';
 
 /**
  * The values of `--fail-on` that apply to each single run of a sweep. The other values, such as `crash`, apply only when
@@ -31,6 +32,7 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
   const [outcome, text] = ((): readonly [CaseOutcome, string] => {
     if (isFailing(result)) return ['failed', headline];
     if (result.refusedToStart === true) return ['refused', result.excusedError ?? headline];
+    if (weigh(result) === 'unexplained') return ['undecided', reasons[0] ?? headline];
     if (fault === null) return ['missed', reasons[0] ?? ''];
     if (
       !(isMessageCase(one) && one.siteId !== concurrentCalls.id ? hasCheckedClaims(result) : lacksOnlyDeletes(result))
@@ -44,7 +46,7 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
   })();
   const excuses = result.excuses?.filter(isShownBesideOutcome) ?? [];
   const own = { ...identifyCase(one), outcome, kind, fault, text, ...(excuses.length > 0 && { excuses }) };
-  if (!isFinding(own)) return own;
+  if (!isFinding(own)) return outcome === 'undecided' && result.symptoms ? { ...own, symptoms: result.symptoms } : own;
   const symptoms = [...(outcome === 'failed' ? (result.symptoms ?? []) : []), toSymptom(own)];
   if (outcome === 'crashed' && asserted?.assertionId !== undefined) {
     const message = asserted.assertionId;

@@ -69,7 +69,7 @@ interface CommonResult {
    */
   readonly symptoms?: readonly FailureSymptom[];
   /**
-   * A key that is equal for cases with the same failure. For a failed run, it comes from `identifyInBuild`. If a node
+   * A key that is equal for cases with the same failure. For a failed run, it comes from `toGroupKey`. If a node
    * crashed on an assertion without failing the run, it is the assertion's id.
    */
   readonly identity?: string | undefined;

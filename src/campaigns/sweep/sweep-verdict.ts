@@ -22,6 +22,7 @@ import {
   countSites,
   hasSite,
 } from './results.ts';
+import { weigh } from '../../run/judge/evidence.ts';
 
 const reactions = { crashed: 'crashed', refused: 'refused to start again' };
 
@@ -124,13 +125,15 @@ function listDoubts(results: SweepResults, why: string | undefined): readonly st
     reasons.push('In every case, a node refused to start after a fault at its first start, so no data was checked.');
   const lowShare = explainLowShare(decided, 'cases');
   if (lowShare !== undefined) reasons.push(lowShare, `Site ${open[0]?.siteId}: ${open[0]?.text}`);
-  // In a network sweep, one undecided case is enough to make the sweep inconclusive if:
-  // - Its verdict is `unknown`, which may hide a bug. For example, a value was wrong at the deadline, but still changing.
+  // One undecided case is enough to make the sweep inconclusive if:
+  // - It has an unexplained observation, which may be a bug. For example, a value was wrong at the deadline, but still
+  //   changing.
   // - It is `concurrentCalls`, the fault-free run before stages 2 and 3. Those stages test nothing unless it passes.
-  const unknown = cases
-    .filter(isMessageResult)
-    .find((one) => one.outcome === 'undecided' && (one.kind === 'unknown' || one.siteId === concurrentCalls.id));
-  if (unknown !== undefined && lowShare === undefined) reasons.push(`Site ${unknown.siteId}: ${unknown.text}`);
+  const isBlocking = (one: CaseResult): boolean =>
+    (weigh(one) === 'unexplained' && one.like?.isTolerated !== true) || one.siteId === concurrentCalls.id;
+  const blocking = cases.find((one) => one.outcome === 'undecided' && isBlocking(one));
+  if (blocking !== undefined && (lowShare === undefined || blocking !== open[0]))
+    reasons.push(`Site ${blocking.siteId}: ${blocking.text}`);
   if (cases.some(({ siteId, outcome }) => siteId === concurrentCalls.id && outcome === 'failed'))
     reasons.push('The later stages did not run, because their first run has failed without a fault.');
   const messages = cases.filter(isMessageResult);

@@ -66,11 +66,11 @@ export async function searchNearby(
   let passing: NearbySchedule | null = null;
   for (const schedule of nearbySchedules(test, script, budget.runs)) {
     if (steps >= budget.steps || signal.aborted) break;
-    const report = await runUnsaved({ ...test, plan: schedule.plan }, { environment, signal });
+    const { report, verdict } = await runUnsaved({ ...test, plan: schedule.plan }, { environment, signal });
     tried++;
     steps += report.trace?.events ?? 0;
-    if (report.outcome.exitCode === 1) return { tried, failing: { ...schedule, report }, passing };
-    if (report.outcome.exitCode === 0) passing ??= { ...schedule, report };
+    if (report.outcome.exitCode === 1) return { tried, failing: { ...schedule, report, verdict }, passing };
+    if (report.outcome.exitCode === 0) passing ??= { ...schedule, report, verdict };
   }
   return { tried, failing: null, passing };
 }
@@ -80,7 +80,7 @@ function* nearbySchedules(
   { plan, system }: Test,
   script: Script,
   count: number,
-): Iterable<Omit<NearbySchedule, 'report'>> {
+): Iterable<Omit<NearbySchedule, 'report' | 'verdict'>> {
   const isProtocol = !capabilitiesOf(system).isSupervised;
   const scales = listScales(isProtocol || script.ending.kind === 'stop' ? maxScales.any : maxScales.beforeFinalReads);
   const original = {

@@ -3,47 +3,38 @@
  * it must pass several times.
  */
 import { pluralize } from '../../core/format.ts';
-import type { RunReport } from '../../report/run-report.ts';
 import { type RunPlan, scriptIn } from '../../run/plan/plan.ts';
 import type { FailureRate } from '../../run/plan/script.ts';
+import type { Trial } from '../trial.ts';
+import { findRace } from './race-script.ts';
+import { countRunsToRuleOut, repeat } from './repeats.ts';
 
-/** The accepted probability of reporting a bug as fixed although it is still there. */
-const maxMissProbability = 0.01;
 /** Caps the number of runs, in case a user has edited the script's recorded failure rate to a tiny value. */
 const maxRuns = 500;
+/** The rate of a script that is known only to have failed once. */
+const unmeasured: FailureRate = { runs: 1, failures: 1 };
 
-/**
- * Returns how many runs in a row must pass, so that an unfixed bug would stay hidden with a probability below 1%. The
- * failure rate is known only from a few runs, so this uses Laplace's rule of succession: after f failures in n runs,
- * the next run fails with probability (f+1)/(n+2).
- */
-export function countRunsToRuleOut({ runs, failures }: FailureRate = { runs: 1, failures: 1 }): number {
-  let passes = 0;
-  for (let miss = 1; miss >= maxMissProbability && passes < maxRuns; passes++)
-    miss *= 1 - (failures + 1) / (runs + passes + 2);
-  return passes;
-}
+/** Returns how often a script must pass. A race needs only one run, because that run repeats it. */
+export const countNeededPasses = (plan: RunPlan): number =>
+  findRace(plan) === undefined ? countRunsToRuleOut(scriptIn(plan)?.rate ?? unmeasured, maxRuns) : 1;
 
-export interface Repetitions<Run> {
+export interface Repetitions {
   /** The run that failed, or else one that was inconclusive, or else the last one. */
-  readonly shown: Run;
+  readonly shown: Trial;
   /** A message for the user that says how often the script passed. Undefined unless every run passed. */
   readonly account: string | undefined;
 }
 
-/** Runs a plan's script until it fails, is inconclusive, or has passed often enough to rule out its failure. */
-export async function repeatUntilFailure<Run extends { readonly report: RunReport }>(
-  plan: RunPlan,
-  runOnce: () => Promise<Run>,
-): Promise<Repetitions<Run>> {
-  const rate = scriptIn(plan)?.rate;
-  const needed = countRunsToRuleOut(rate);
-  let shown = await runOnce();
-  // The loop need not check for Ctrl-C. After Ctrl-C, `runOnce` throws or returns an inconclusive run, which ends the
-  // loop.
-  for (let runs = 1; runs < needed && shown.report.outcome.exitCode === 0; runs++) shown = await runOnce();
-  const hasPassed = shown.report.outcome.exitCode === 0;
-  return { shown, account: hasPassed ? describePasses(needed, rate !== undefined && needed < maxRuns) : undefined };
+/**
+ * Runs a plan's script until it fails, is inconclusive, or has passed often enough to rule out its failure. After Ctrl-C,
+ * `runOnce` must throw or return an inconclusive run.
+ */
+export async function repeatUntilFailure(plan: RunPlan, runOnce: () => Promise<Trial>): Promise<Repetitions> {
+  const needed = countNeededPasses(plan);
+  const { counts, last } = await repeat(runOnce, ({ passed }, runs) => passed < runs || passed === needed);
+  const hasPassed = counts.passed === needed && findRace(plan) === undefined;
+  const isRuledOut = scriptIn(plan)?.rate !== undefined && needed < maxRuns;
+  return { shown: last as Trial, account: hasPassed ? describePasses(needed, isRuledOut) : undefined };
 }
 
 const describePasses = (runs: number, isRuledOut: boolean): string =>

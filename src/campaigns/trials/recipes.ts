@@ -11,9 +11,10 @@ import { resolveToRun } from '../../run/plan/expand.ts';
 import { type RunPlan, paceIn, scriptIn } from '../../run/plan/plan.ts';
 import { type Recipe, type Script, faultsIn } from '../../run/plan/script.ts';
 import { type Attempt, type AttemptSettings, recordAttempt } from './attempt.ts';
-import { type Failure, nameFailure, nameFailures } from './failure.ts';
-import type { FailedTrial } from './trial.ts';
+import type { FailedTrial } from './candidate.ts';
 import { measureWork } from './work.ts';
+import { invariant } from '../../core/errors.ts';
+import { maxMissChance, missChance, repeat } from './repeats.ts';
 
 export interface RecipeSettings extends AttemptSettings {
   readonly catalogue: Catalogue;
@@ -28,23 +29,27 @@ const budgets = {
   replay: { first: 6_000, seeds: 60, work: 240 },
   replayWithoutRate: { first: 6_000, seeds: 8, work: 60 },
 };
-const maxMissChance = 0.01;
 
 /**
  * Returns the recipe of a failed run: the scenarios of `--fault-pattern failovers` that had started before the failure
  * showed. If there are none, as in the run of a script, returns that script's recipe, if any.
  */
-export function toRecipe(plan: RunPlan, failure: Failure, { scenarios, visibleAt }: FailedTrial): Recipe | undefined {
+export function toRecipe(plan: RunPlan, failure: FailureSymptom, { scenarios, visibleAt }: FailedTrial): Recipe | undefined {
   const { nemeses, concurrency, timeLimit, liveness } = plan;
   const played = scenarios.filter(({ startedAt }) => startedAt <= (visibleAt ?? Infinity));
   if (played.length === 0) return scriptIn(plan)?.recipe;
-  return { failure: nameFailure(failure), plan: { nemeses, concurrency, timeLimit, liveness }, scenarios: played };
+  return { failure: toKind(failure), plan: { nemeses, concurrency, timeLimit, liveness }, scenarios: played };
+}
+
+/** Returns the fields of an identity by which the failure of another seed is compared with it. */
+function toKind(failure: FailureSymptom): Recipe['failure'] {
+  if (failure.kind === 'violation') return { kind: failure.kind, claim: failure.claim };
+  invariant(failure.kind === 'finding', () => 'a case of a sweep has no recipe');
+  return { kind: failure.kind, finding: failure.finding, ...(failure.error !== undefined && { error: failure.error }) };
 }
 
 interface PlayedSeed extends Attempt {
   readonly work: number;
-  /** Whether every kind of fault in the script has taken effect. */
-  readonly hasAllFaults: boolean;
 }
 
 /** Plays the scenarios under one seed. Returns null if the run was interrupted. */
@@ -57,35 +62,22 @@ export const createSeedPlayer =
     const pattern = { kind: 'failovers', pace: paceIn(plan) ?? seconds(1), scenarios: recipe.scenarios } as const;
     const drawn = { ...plan, ...recipe.plan, pattern, seed, shrunk: undefined };
     const test = resolveToRun(drawn, { ...environment, reason: '' }, catalogue);
-    const attempt = signal.aborted ? null : await recordAttempt(test, settings, script);
+    const attempt = signal.aborted ? null : await recordAttempt(test, { ...settings, expects: recipe.failure, depth: 'kind' }, script);
     if (attempt === null || signal.aborted) return null;
     const kinds = new Set(attempt.report.faults.flatMap(({ kind, proof }) => (proof.held ? kind : [])));
     const hasAllFaults = faultsIn(script).every(({ fault }) => kinds.has(fault.kind));
-    return { ...attempt, hasAllFaults, work: measureWork(test.system.kind, attempt.report) };
+    const isEmpty = attempt.verdict === 'passed' && (!hasAllFaults || attempt.report.counts.ok === 0);
+    return { ...attempt, ...(isEmpty && { verdict: 'undecided' }), work: measureWork(test.system.kind, attempt.report) };
   };
 
-async function* playSeeds(recipe: Recipe, play: PlaySeed, budget: typeof budgets.measure) {
-  for (let seed = budget.first, work = 0; seed < budget.first + budget.seeds && work < budget.work; seed++) {
-    const attempt = await play(recipe, seed);
-    if (attempt === null) return;
-    work += attempt.work;
-    yield { attempt, verdict: judgeSeed(attempt, recipe) };
-  }
-}
-
-function judgeSeed(
-  { report, hasAllFaults }: PlayedSeed,
-  { failure }: Recipe,
-): 'recurred' | 'passed' | 'other-failure' | 'inconclusive' {
-  const { outcome, reasonData, coverage, counts } = report;
-  if (outcome.exitCode === 1) return nameFailures(report).includes(failure) ? 'recurred' : 'other-failure';
-  // The run consists of only a few scenarios, so it may miss two coverage goals and still count as a pass: injecting a
-  // fault from every nemesis, and completing every type of operation both with and without faults.
-  const isMerelyShort =
-    reasonData?.[0]?.kind === 'coverage' &&
-    counts.ok > 0 &&
-    coverage.every(({ met, f, name }) => met || f !== undefined || name === 'faults happened');
-  return hasAllFaults && (outcome.exitCode === 0 || isMerelyShort) ? 'passed' : 'inconclusive';
+/** Returns a function that plays the next seed, or returns null once the budget has ended. */
+function withinBudget(recipe: Recipe, play: PlaySeed, budget: typeof budgets.measure) {
+  let work = 0;
+  return async (index: number): Promise<PlayedSeed | null> => {
+    const played = index < budget.seeds && work < budget.work ? await play(recipe, budget.first + index) : null;
+    work += played?.work ?? 0;
+    return played;
+  };
 }
 
 export interface MeasuredRecipe {
@@ -99,14 +91,15 @@ export interface MeasuredRecipe {
 
 /** Measures how often the scenarios fail. A seed with another failure, or without a verdict, does not count. */
 export async function measureRate(recipe: Recipe, play: PlaySeed): Promise<MeasuredRecipe> {
-  const rate = { seeds: 0, failures: 0 };
   const symptoms: FailureSymptom[] = [];
-  for await (const { attempt, verdict } of playSeeds(recipe, play, budgets.measure)) {
-    if (verdict === 'passed' || verdict === 'recurred') rate.seeds++;
-    if (verdict !== 'recurred') continue;
-    rate.failures++;
-    symptoms.push(...(attempt.report.symptoms ?? []));
-  }
+  const next = withinBudget(recipe, play, budgets.measure);
+  const playAndCollect = async (index: number): Promise<PlayedSeed | null> => {
+    const played = await next(index);
+    if (played?.verdict === 'recurred') symptoms.push(...(played.report.symptoms ?? []));
+    return played;
+  };
+  const { counts } = await repeat(playAndCollect, () => false);
+  const rate = { seeds: counts.passed + counts.recurred, failures: counts.recurred };
   return { recipe: { ...recipe, rate: rate.seeds === 0 ? undefined : rate }, symptoms: distinctSymptoms(symptoms) };
 }
 
@@ -128,28 +121,19 @@ export interface RecipeResult extends Pick<Recipe, 'rate'> {
 
 /** Runs seeds until one fails, until enough have passed, or until the budget ends. */
 export async function replayRecipe(recipe: Recipe, play: PlaySeed): Promise<RecipeResult> {
-  const result = { passes: 0, otherFailures: 0, rate: recipe.rate };
-  let other: Attempt | undefined;
-  const budget = (recipe.rate?.failures ?? 0) === 0 ? budgets.replayWithoutRate : budgets.replay;
-  for await (const { attempt, verdict } of playSeeds(recipe, play, budget)) {
-    if (verdict === 'recurred') return { ...result, failing: attempt };
-    if (verdict === 'other-failure' && result.otherFailures++ === 0) other = attempt;
-    if (verdict === 'passed') result.passes++;
-    if (missChance(result) < maxMissChance) return { ...result, passing: attempt };
-  }
-  return result.otherFailures > result.passes ? { ...result, failing: other } : result;
+  const { rate } = recipe;
+  const budget = (rate?.failures ?? 0) === 0 ? budgets.replayWithoutRate : budgets.replay;
+  const isRuledOut = (passes: number): boolean => findMissChance({ passes, rate }) < maxMissChance;
+  const next = withinBudget(recipe, play, budget);
+  const { counts, first, last } = await repeat(next, ({ recurred, passed }) => recurred > 0 || isRuledOut(passed));
+  const result = { passes: counts.passed, otherFailures: counts['other-failure'], rate };
+  if (first.recurred !== undefined) return { ...result, failing: first.recurred };
+  if (last !== undefined && isRuledOut(result.passes)) return { ...result, passing: last };
+  return result.otherFailures > result.passes ? { ...result, failing: first['other-failure'] } : result;
 }
 
-/**
- * The chance that the buggy build would pass this many seeds in a row. It is beta-binomial with a uniform prior, so a
- * rate that rests on few seeds needs more passes.
- */
-function missChance({ passes, rate }: RecipeResult): number {
-  if (rate === undefined) return 1;
-  let chance = 1;
-  for (let done = 0; done < passes; done++) chance *= (rate.seeds - rate.failures + 1 + done) / (rate.seeds + 2 + done);
-  return chance;
-}
+const findMissChance = ({ passes, rate }: Pick<RecipeResult, 'passes' | 'rate'>): number =>
+  rate === undefined ? 1 : missChance({ runs: rate.seeds, failures: rate.failures }, passes);
 
 /**
  * Describes how many seeds passed, and how strongly that suggests a fix. Call it only if no seed had the recorded
@@ -163,7 +147,7 @@ export function describePasses(result: RecipeResult): string {
 
 function compareWithRate(result: RecipeResult): string {
   const { rate } = result;
-  const chance = missChance(result);
+  const chance = findMissChance(result);
   if (rate === undefined) return 'how often they failed on the buggy build is not known';
   if (rate.failures === 0)
     return `that shows little, because the buggy build also passed all ${formatCount(rate.seeds)}`;

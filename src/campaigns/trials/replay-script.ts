@@ -13,6 +13,7 @@ import { reopenEnvironment } from '../reopen-environment.ts';
 import { runUnsaved } from './attempt.ts';
 import { repeatUntilFailure } from './real-script.ts';
 import { retryScript } from './retries.ts';
+import { findRace } from './race-script.ts';
 
 export interface ScriptReplay {
   /** The plan of the run that `row` describes: the script itself, or another attempt. */
@@ -39,20 +40,20 @@ export async function replayScript(
   });
   if (!traitsOf(plan.environment).isDeterministic) {
     const real = await reopenEnvironment({ plan, catalogue }, { pull }, { emit: () => {} }, signal);
-    const { shown, account } = await repeatUntilFailure(plan, async () => ({
-      report: await runUnsaved(test, { ...real, signal }),
-    }));
+    const { shown, account } = await repeatUntilFailure(plan, () =>
+      runUnsaved(test, { environment: real.environment, signal }),
+    );
     return { plan: test.plan, account, row: toRow(shown.report) };
   }
   const settings = { environment: simulation(), catalogue, signal };
-  const exact = await runUnsaved(test, settings);
-  const mustRetry = hasFailedBefore(plan) && exact.outcome.exitCode !== 1;
+  const { report: exact } = await runUnsaved(test, settings);
+  const mustRetry = hasFailedBefore(plan) && findRace(plan) === undefined && exact.outcome.exitCode !== 1;
   const { shown, account } = mustRetry ? await retryScript(test, script, exact, settings) : {};
   // A run with a new seed (see recipes.ts) may be inconclusive only because it is too short for the coverage goals of a
   // normal run. A script has fewer goals, so run the recorded script of that seed and use its verdict.
   const report =
     shown?.report.outcome.exitCode === 2
-      ? await runUnsaved({ ...test, plan: shown.plan }, settings)
+      ? (await runUnsaved({ ...test, plan: shown.plan }, settings)).report
       : (shown?.report ?? exact);
   return { plan: shown?.plan ?? test.plan, account, row: toRow(report) };
 }

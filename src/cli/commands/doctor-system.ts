@@ -30,8 +30,8 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import { discardRun } from '../../run/results/old-runs.ts';
 import { writeReports } from '../../run/finish.ts';
-import { run } from '../../run/run.ts';
 import { readString } from '../flag-values.ts';
+import { runTrial } from '../../campaigns/trial.ts';
 
 /** The output of `--json`. */
 export interface Diagnosis {
@@ -115,10 +115,10 @@ async function diagnose(
     // This also compiles the supervisor, so that compiling does not count toward the measured cost of a run.
     await place();
     note(`Running ${title} twice in simulation, with faults and seed ${request.seed}.`);
-    const first = await runTrial(plan, signal);
+    const first = await tryRun(plan, signal);
     if (first.failure !== null) return conclude('unsupported', first.failure, first.facts);
     if (first.facts.okOperations === 0) return conclude('untested', 'No operation succeeded.', first.facts);
-    const second = await runTrial(plan, signal);
+    const second = await tryRun(plan, signal);
     const difference = describeFirstDifference(first.steps, second.steps);
     if (difference !== null)
       return conclude('differs', withLimitation(difference), {
@@ -148,7 +148,7 @@ const predicates = {
   untested: 'starts in simulation, but does not serve its clients',
 } as const satisfies Record<Diagnosis['result'], string>;
 
-async function runTrial(plan: () => Test, signal: AbortSignal): Promise<Trial> {
+async function tryRun(plan: () => Test, signal: AbortSignal): Promise<Trial> {
   const steps: Step[] = [];
   const observed = [
     simulation({ observe: (at, who, kind, input, detail) => void steps.push({ at, who, kind, input, detail }) }),
@@ -159,7 +159,7 @@ async function runTrial(plan: () => Test, signal: AbortSignal): Promise<Trial> {
   const resultsFolder = capabilitiesOf(plan().system).isSupervised ? defaultResultsFolder : null;
   const settings = { ...savingSettings({ store: defaultResultsFolder }), resultsFolder, keepData: 'always' } as const;
   const cpuBefore = await totalCpuSeconds();
-  const finished = await run({ ...settings, test: plan(), completed: plan, environment, signal });
+  const finished = await runTrial({ ...settings, test: plan(), completed: plan, environment, signal });
   if (signal.aborted) throw new Interruption('Interrupted before there was a result.');
   const { report, warnings, folder } = finished;
   const hasPassed = report.outcome.exitCode === 0;

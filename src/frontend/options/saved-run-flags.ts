@@ -6,7 +6,7 @@ import type { FileOptions } from '../../catalogue/selection.ts';
 import { UsageError } from '../../core/errors.ts';
 import { type FlagsFor, inGroup, onByDefault, toggle, withPath, withReader, withValue } from './flag.ts';
 import type { JsonOptions, OutputOptions } from './output-options.ts';
-import { json, keepData, pastResults, program, pull, reporter, store } from './shared-flags.ts';
+import { json, keepData, pastResults, program, pull, reporter, set, store } from './shared-flags.ts';
 import { asCount, asName, asSeconds, asText } from './values.ts';
 
 export type SavedRunArguments = Pick<FileOptions, 'config'> & StoreOption & Pick<JsonOptions, 'json'>;
@@ -59,6 +59,7 @@ const otherProgram = {
 export const replayFlags: FlagsFor<ReplayArguments> = {
   repeat: withReader(asCount(1), 'N', 'on real nodes: number of runs, all with the same faults and seed (default 1)'),
   bug: withReader(asName<'none'>, 'none', "turn the run's planted bug off, but keep the options that it set"),
+  set: { ...set, description: "options that replace the run's own, as in binary=./fixed-server" },
   record: withPath('FILE', 'in simulation: write the whole run to this file as a script'),
   step: withReader(asStep, 'N|key', 'stop a node just before this step of the story, and write its core file'),
   at: withReader(asTimeInRun, 'TIME', 'stop at this time of the run instead, such as 2.5s'),

@@ -15,6 +15,7 @@ import { formatCommand, singleSeedCommand } from '../options/work-flags.ts';
 import { recordedOutcome, runResult } from '../run-result.ts';
 import type { CommandRows } from './command-rows.ts';
 import type { Result } from '../result.ts';
+import { listSeenSeeds } from '../../campaigns/seeds/seed-totals.ts';
 
 export interface ExploreRecording {
   readonly options: ExploreOptions;
@@ -114,6 +115,6 @@ function writeResult({ options, rows, workFlags }: ExploreRecording, result: Exp
     totals,
     isOutOfTime,
     systemHash: result.systemHash,
-    commands: Object.fromEntries(totals.failures.map(({ seed }) => [seed, fullCommandOf(result)(seed)])),
+    commands: Object.fromEntries(listSeenSeeds(totals).map((seed) => [seed, fullCommandOf(result)(seed)])),
   });
 }

@@ -4,7 +4,7 @@ import { ofKind } from '../../core/observed/observations.ts';
 import type { FaultImpact, RunReport } from '../../report/run-report.ts';
 import { assumptionNotes } from '../explain/assumption-notes.ts';
 import { describeWorst, explainRun } from '../explain/explain-run.ts';
-import { listSymptoms } from '../facts/failure-identity.ts';
+import { listFailures } from '../facts/failure-identity.ts';
 import { reportTiming } from '../facts/measured-timing.ts';
 import { findFailedRestarts } from '../facts/restarts.ts';
 import { labelFaults, nameRoles } from '../explain/names.ts';
@@ -41,6 +41,7 @@ import { discloseNotices } from '../judge/excuses/notices.ts';
 import { neverFailsOver } from '../plan/timing.ts';
 import { currentFormat } from '../../core/file-format.ts';
 import { loadOf } from '../plan/load.ts';
+import { listObservations } from '../judge/evidence.ts';
 
 /** The minimum checking time per operation, in milliseconds. This raises the time limit for long runs. */
 const timePerOperation = 0.02;
@@ -88,12 +89,13 @@ export async function analyze(
   ];
   const highlights = { ...describeWorst(explained.incidents), failedRestarts, openOutage: findOpenOutage(outages) };
   const verdict = reportVerdict({ ...judgment, findings, notes }, highlights, recording);
+  const cluster = describeCluster(test, facts, marks);
   return {
     schema: currentFormat,
     ...identifyRun(recording),
     ...describeRepeat(recording),
     ...verdict,
-    ...(verdict.outcome.exitCode === 1 && { symptoms: listSymptoms({ models, findings, ...explained }) }),
+    ...identifyFailures({ ...verdict, ...explained, ...cluster, ...judgment.figures, models, findings }),
     ...disclosed,
     ...(checks.length > 0 && { checks }),
     ...explained,
@@ -101,7 +103,7 @@ export async function analyze(
     disruptions: timeline.disruptions,
     ...(outages && { outages }),
     operationErrors: errors,
-    ...describeCluster(test, facts, marks),
+    ...cluster,
     ...(shrunk === undefined ? {} : { shrunk }),
     models: models.map((model) => ({ ...model, counterexamples: model.counterexamples.slice(0, maxCounterexamples) })),
     ...reportDataType(test.workload),
@@ -121,6 +123,13 @@ export async function analyze(
     trace: facts.end?.trace ?? null,
     files: [],
   };
+}
+
+/** Returns the field of the report that identifies the failures, or else the unexplained observations. */
+function identifyFailures(report: Parameters<typeof listFailures>[0] & Parameters<typeof listObservations>[0]) {
+  const { exitCode } = report.outcome;
+  const symptoms = exitCode === 0 ? [] : exitCode === 1 ? listFailures(report) : listObservations(report);
+  return symptoms.length === 0 ? {} : { symptoms };
 }
 
 /** Returns the notes and the fields of the report that say what the verdict leaves out. */

@@ -90,7 +90,7 @@ export function createOperations(
     'world' | 'choices' | 'append' | 'called' | 'finding' | 'observe' | 'ended' | 'timeouts'
   > &
     Pick<ClientContext, 'clockLead' | 'showDifference'> &
-    Pick<WorkloadPlan, 'hasFailed'>,
+    Pick<WorkloadPlan, 'hasFailed' | 'onSuspicion'>,
   main?: Generator,
 ): Operations {
   const { plan, system, workload } = test;
@@ -100,6 +100,7 @@ export function createOperations(
     convergesWithin: finalReadsBound(test),
     statedConvergence: statedConvergence(test),
     hasFailed: hooks.hasFailed,
+    onSuspicion: hooks.onSuspicion,
     hasFaults: isFaulty(test),
   };
   const workloadRandom = random.fork('workload');
@@ -171,6 +172,11 @@ export class Operations {
   start(done: () => void): void {
     this.#done = done;
     this.poll();
+  }
+
+  /** The oldest call that is in flight. */
+  get openCall(): Call | undefined {
+    return this.#open.values().next().value?.call;
   }
 
   /** Calls `done` once the current generator has ended and no operation is in flight. Replaces the earlier callback. */

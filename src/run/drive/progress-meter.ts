@@ -5,9 +5,13 @@ import { maxQuietPointTime } from '../plan/convergence-wait.ts';
 import type { EndedOperation } from './operations.ts';
 import type { RunState } from './run-state.ts';
 import { readyLimit } from './time-limits.ts';
-import type { Progress } from './progress.ts';
+import type { Pending, Progress } from './progress.ts';
 import { loadOf } from '../plan/load.ts';
 import { nameDifference } from './pending-difference.ts';
+import { type DumpRequest, readDump } from '../../core/store-commands.ts';
+
+/** A missing reply or a difference between dumps counts as pending once it has lasted this long without a fault. */
+const minPendingTime = seconds(2);
 
 export class ProgressMeter {
   /** When the last successful operation completed. Before any success, it is the time of the first completion. */
@@ -31,6 +35,7 @@ export class ProgressMeter {
     // Show no outage once a final read has succeeded. Only failed reads are retried, so a series of failures in this
     // phase does not mean that the cluster is down.
     const isRetrying = phase === 'final' && this.#lastOk > run.enteredAt;
+    if (active.length > 0 || phase === 'setup') this.#lastFault = world.now();
     const hasAnswered = isRetrying || run.pendingDifference !== undefined;
     const isDown = !hasAnswered && this.#lastCompletion - this.#lastOk >= seconds(3);
     const outage = isDown ? this.#describeOutage(run, world.now()) : this.#describeLongCall(run, world.now());
@@ -43,17 +48,29 @@ export class ProgressMeter {
       active,
       left,
       outage,
+      pending: this.#findPending(run, world.now()),
       ...(convergenceLeft > 0 && { convergenceLeft }),
     };
+  }
+
+  #findPending(run: RunState, now: Instant): Pending | undefined {
+    const { test, phase, suspicion, pendingDifference: object } = run;
+    const call = run.operations.openCall;
+    if (run.hasFinding) return { text: 'a crash or another finding' };
+    if (suspicion !== undefined) return { text: suspicion.text };
+    if (!loadOf(test).checksRecovery || call === undefined || phase === 'end') return undefined;
+    const waited = now - Math.max(this.#lastCompletion, this.#lastFault) - minPendingTime;
+    if (object !== undefined) return waited < 0 ? undefined : { text: `a difference in ${nameDifference(object)}`, object };
+    const settling = call.f === readDump ? (call.value as DumpRequest).settlesFor : 0;
+    return waited < settling ? undefined : { text: 'a call without a reply' };
   }
 
   /**
    * Returns the progress text while the workload `commands` or `races` waits for differing dumps to agree, or has waited
    * at least 10 s for any call. These workloads make one call at a time, so the run would otherwise appear to hang.
    */
-  #describeLongCall({ test, phase, injector, pendingDifference }: RunState, now: Instant): Progress['outage'] {
+  #describeLongCall({ test, phase, pendingDifference }: RunState, now: Instant): Progress['outage'] {
     const waited = now - Math.max(this.#lastCompletion, this.#lastFault);
-    if (injector.active.length > 0 || phase === 'setup') this.#lastFault = now;
     if (!loadOf(test).checksRecovery || phase === 'end') return undefined;
     if (pendingDifference === undefined && waited < seconds(10)) return undefined;
     const time = `${Math.floor(waited / seconds(1))} s`;

@@ -18,6 +18,15 @@ export interface Progress {
    * - A call of the workload `commands` or `races` has been open for 10 s, or is waiting for differing dumps to agree.
    */
   readonly outage?: { readonly text: string; readonly maxWait: number } | undefined;
+  /** Set while the run has seen something that may be a failure. A search must then not drop the run unjudged. */
+  readonly pending?: Pending | undefined;
+}
+
+export interface Pending {
+  /** A noun phrase, such as `a difference in “users”`. */
+  readonly text: string;
+  /** The key or table in which the dumps differ, if the run is waiting for them to agree. */
+  readonly object?: string;
 }
 
 const awaited: { readonly [phase in Phase]: string } = {

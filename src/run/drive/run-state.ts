@@ -33,6 +33,7 @@ import { ScriptPlayer } from './script-player.ts';
 import { SequencePlayer } from './sequence-player.ts';
 import { Watches } from './watches/watches.ts';
 import { loadOf } from '../plan/load.ts';
+import type { Suspicion } from '../../generators/workload.ts';
 
 export interface DriveOptions {
   readonly test: Test;
@@ -85,6 +86,8 @@ export class RunState {
   readonly watches: Watches;
   /** The name of a key or table in which the dumps differ, while the workload `commands` still waits for them to agree. */
   pendingDifference: string | undefined;
+  /** What the workload has seen that may be a failure. */
+  suspicion: Suspicion | undefined;
   /** Null unless the run follows a script. */
   readonly player: Player | null;
   readonly operations: Operations;
@@ -153,6 +156,11 @@ export class RunState {
   /** Returns the current phase's time limit, to spread into an observation. Empty unless the system is a store. */
   get measuredLimit(): { readonly limit?: number } {
     return this.watches.timing === undefined ? {} : { limit: this.deadline - this.enteredAt };
+  }
+
+  /** Whether the history has a finding, such as a crash. The judge may still excuse it. */
+  get hasFinding(): boolean {
+    return this.#findingKinds.size > 0;
   }
 
   /** Whether the run has a finding of this kind that the judge will not excuse. Only then may it skip a check. */
@@ -264,6 +272,7 @@ export class RunState {
       observe: (observation) => this.observe(observation),
       clockLead: () => this.injector.clockLead,
       hasFailed: () => hasViolatedProperty(this.test, this.journal.events),
+      onSuspicion: (suspicion) => void (this.suspicion = suspicion),
       showDifference: (object) => void (this.pendingDifference = object),
       timeouts: timeouts === undefined ? timing?.timeouts.bind(timing) : (call) => timeouts(this.test.plan, call),
       ended: (operation) => {

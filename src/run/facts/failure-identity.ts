@@ -1,37 +1,17 @@
-/**
- * Decides whether two failures are the same. Nodes, numbers and addresses never count. There are three degrees:
- *
- * - `identifyInBuild` is the strictest. It groups the seeds of a search and the cases of a sweep. They all run the same
- *   build, so the line of a crash counts too.
- * - `listSymptoms` compares across builds, for known failures and trends. It ignores lines and exit codes.
- * - `isSameWhenShrunk` is the most lenient, because a shorter run may reach a bug with other values. Replays on real
- *   nodes use it too, and so do the repeats of a crash within a run. It compares findings. Shrunk violations only need
- *   the same model, so a lost write may shrink to a stale read.
- */
+/** Derives the identities of a run's failures from its report. src/report/failure-id.ts defines and compares them. */
 import { basename } from 'node:path';
 import type { NodeExit } from '../../core/observed/exits.ts';
 import { splitPosition } from '../../core/observed/stack-trace.ts';
-import { type FailureSymptom, distinctSymptoms, exitFindings } from '../../report/failure-symptom.ts';
+import { type FailureSymptom, exitFindings, keyOf } from '../../report/failure-symptom.ts';
 import type { Incident } from '../../report/incident.ts';
-import type { FindingReport, RunReport } from '../../report/run-report.ts';
+import type { FindingReport, ModelReport, RunReport } from '../../report/run-report.ts';
 import { readQuotedExit } from '../../environments/quoted-exit.ts';
+import { changesData, isUnfoundedRead } from './anomalies.ts';
+import { type QuietPoint, readDump } from '../../core/store-commands.ts';
+import { groupBy } from '../../core/group-by.ts';
 import { formerError } from '../../stored/symptom-aliases.ts';
-import { changesData } from './anomalies.ts';
 
-type Failures = Pick<RunReport, 'models' | 'findings' | 'incidents'>;
-
-/** A finding without its node and its time. */
-export interface FindingIdentity {
-  /** `FindingReport.kind`. */
-  readonly finding: string;
-  /** The position in the system's source, such as `systems/raft/node.ts:120:7`. Null if unknown. */
-  readonly location: string | null;
-  /**
-   * The masked error message, after the status of an exit, or the unmasked id of an assertion. Empty if the kind of
-   * finding has no such message.
-   */
-  readonly message: string;
-}
+export type Failures = Pick<RunReport, 'models' | 'findings' | 'incidents' | 'falseSuspicions' | 'commandTally'>;
 
 /**
  * Removes the parts of a message that differ between runs, builds and machines: folders, addresses and numbers. Stored
@@ -57,72 +37,93 @@ function readError({ kind, text, exit }: FindingReport): Partial<NodeExit> {
   return { ...(errorFindings.includes(kind) && { message: summary }), ...(position !== null && { position }) };
 }
 
-export function toIdentity(finding: FindingReport): FindingIdentity {
-  if (finding.assertion !== undefined) return { finding: finding.kind, location: null, message: finding.assertion.id };
-  const { status = null, lastLine = '', message = status === null ? '' : lastLine, position } = readError(finding);
-  const anonymous = finding.node === '' ? message : message.replaceAll(finding.node, 'nN');
+export function identifyFinding(found: FindingReport): FailureSymptom {
+  const { kind: finding, node, text, assertion } = found;
+  if (assertion !== undefined) return { kind: 'finding', finding, message: assertion.id, error: assertion.id };
+  const exit = readError(found);
+  const { status = null, lastLine = '', message = status === null ? '' : lastLine } = exit;
+  const error = `${status ?? ''} ${mask(node === '' ? message : message.replaceAll(node, 'nN'))}`.trim();
+  const location = exit.position ?? findSourceLocation(text);
+  const generalize = (own: string, place = findSourceLocation(text)): { message: string; file?: string } => ({
+    message: mask(own),
+    ...(place !== null && { file: basename(place.replace(/(?::\d+)+$/, '')) }),
+  });
+  const alias = formerError(finding, exit);
   return {
-    finding: finding.kind,
-    location: position ?? findSourceLocation(finding.text),
-    message: `${status ?? ''} ${mask(anonymous)}`.trim(),
+    kind: 'finding',
+    finding,
+    ...(exit.message && generalize(exit.message, exit.position)),
+    ...(error !== '' && { error }),
+    ...(location !== null && { location }),
+    ...(alias && { alias: { kind: 'finding', finding, ...generalize(alias.message, alias.position) } }),
   };
 }
 
-/** The location or the message must match. Editing the source moves the location, and other values change the message. */
-export const isSameWhenShrunk = (one: FindingIdentity, other: FindingIdentity): boolean =>
-  one.finding === other.finding &&
-  (one.message === other.message || (one.location !== null && one.location === other.location));
-
-/**
- * Returns a key that is equal for failed runs with the same worst violation, or else with the same first finding. The error
- * of a node that did not start again also tells violations apart, because every such error makes the node stop serving.
- */
-export function identifyInBuild({ models, findings, incidents }: Failures): string {
-  const claims = models.flatMap(({ model, judged, valid }) => (judged && valid === false ? model : []));
-  const worst = incidents.find((one) => one.promised && one.models.length > 0);
-  const [first] = findings.toSorted((one, other) => one.at - other.at);
-  const kinds = [...new Set(findings.map(({ kind }) => kind))].toSorted();
-  const startError = findings
-    .filter(({ kind }) => kind === 'no-restart')
-    .slice(0, 1)
-    .map(toIdentity);
-  return JSON.stringify(
-    claims.length > 0 ? [claims[0], worst?.anomaly, ...startError] : [kinds, first && toIdentity(first)],
-  );
-}
-
-/** Returns the symptoms of the violations, worst first, and then those of the findings. */
-export function listSymptoms({ models, findings, incidents }: Failures): readonly FailureSymptom[] {
-  const violations = models.flatMap(({ model: claim, judged, valid }): readonly FailureSymptom[] => {
-    if (!judged || valid !== false) return [];
-    const own = incidents.filter((one) => one.promised && one.models.includes(claim));
-    return own.length === 0 ? [{ kind: 'violation', claim }] : own.flatMap((one) => fromIncident(claim, one));
-  });
-  return distinctSymptoms([...violations, ...findings.map(fromFinding)]);
+/** Returns the identities of the violations, strongest claim and worst incident first, and then those of the findings. */
+export function listFailures(report: Failures): readonly FailureSymptom[] {
+  const { models, findings, incidents } = report;
+  const ids = [
+    ...models.filter(({ judged, valid }) => judged && valid === false).flatMap((one) => identifyViolations(one, report)),
+    ...findings
+      .toSorted((one, other) => one.at - other.at)
+      .map((one) => Object.assign(identifyFinding(one), findRule(incidents[0]))),
+  ];
+  return Array.from(groupBy(ids, (id) => keyOf(id, 'build')).values(), ([first]) => first);
 }
 
 /** The warnings that are not about a rule of the protocol. */
 const otherWarnings = new Set(['dead-thread', 'exit-after-stall']);
 
-const fromIncident = (claim: string, { warning, anomaly: worst, otherAnomalies = [] }: Incident): FailureSymptom[] =>
-  [worst, ...otherAnomalies].map((anomaly) =>
-    warning === undefined || otherWarnings.has(warning.kind)
-      ? { kind: 'violation', claim, ...(anomaly !== undefined && { anomaly }) }
-      : { kind: 'violation', claim, rule: warning.kind, ...(changesData(anomaly) && { changesData: true }) },
-  );
+const findRule = ({ warning }: Partial<Incident> = {}): { readonly rule?: string } =>
+  warning === undefined || otherWarnings.has(warning.kind) ? {} : { rule: warning.kind };
 
-function fromFinding(found: FindingReport): FailureSymptom {
-  if (found.assertion !== undefined) return { kind: 'finding', finding: found.kind, message: found.assertion.id };
-  const error = readError(found);
-  const alias = formerError(found.kind, error);
-  const generalize = (text: string, place = findSourceLocation(found.text)): { message: string; file?: string } => ({
-    message: mask(text),
-    ...(place !== null && { file: basename(place.replace(/(?::\d+)+$/, '')) }),
-  });
-  return {
-    kind: 'finding',
-    finding: found.kind,
-    ...(error.message && generalize(error.message, error.position)),
-    ...(alias && { alias: { kind: 'finding', finding: found.kind, ...generalize(alias.message, alias.position) } }),
-  };
+function identifyViolations(model: ModelReport, report: Failures): readonly FailureSymptom[] {
+  const incidents = report.incidents.filter((one) => one.promised && one.models.includes(model.model));
+  const shared = {
+    kind: 'violation',
+    claim: model.model,
+    ...(report.falseSuspicions && { hasFalseSuspicion: true as const }),
+    ...(report.commandTally && { subjects: listSubjects(model, incidents[0]) }),
+  } as const;
+  const ids = incidents.flatMap((incident) =>
+    [incident.anomaly, ...(incident.otherAnomalies ?? [])].map((anomaly): FailureSymptom => ({
+      ...shared,
+      ...(changesData(anomaly) && { changesData: true }),
+      ...(isUnfoundedRead(anomaly) && { isUnfounded: true }),
+      ...findRule(incident),
+      ...(anomaly !== undefined && { anomaly }),
+    })),
+  );
+  return ids.length === 0 ? [shared] : ids;
+}
+
+function listSubjects({ refutation }: ModelReport, incident: Incident | undefined): readonly string[] {
+  const dump = refutation?.operations.findLast(({ f }) => f === readDump);
+  const { differences = [] } = (dump?.output ?? {}) as Partial<QuietPoint>;
+  return differences.length > 0
+    ? differences.map(({ type, facet }) => JSON.stringify([type, facet]))
+    : [incident?.anomaly ?? []].flat();
+}
+
+/**
+ * Returns the failure that shrinking or a replay looks for, or null if the run did not fail. It has no rule, because some
+ * rules are detected by polling the nodes, which not every run does.
+ */
+export function findFailure(report: Failures): FailureSymptom | null {
+  const [main] = listFailures(report);
+  if (main === undefined || main.kind === 'case') return null;
+  const { rule: _, ...failure } = main;
+  return failure;
+}
+
+/**
+ * Returns the key by which a command groups its runs: the main failure, and the error of a node that did not start again.
+ * Every such error makes the node stop serving, so the violation alone would not tell them apart.
+ */
+export function toGroupKey([main, ...others]: readonly FailureSymptom[]): string {
+  const startError = others.find((one) => one.kind === 'finding' && one.finding === 'no-restart');
+  return [main ?? [], startError ?? []]
+    .flat()
+    .map((id) => keyOf(id, 'build'))
+    .join();
 }

@@ -77,8 +77,10 @@ export interface Election {
  * they can find the failure again under new seeds, after a change that makes the script itself miss.
  */
 export interface Recipe {
-  /** The kind of failure that counts (see `nameFailure`). A new seed may also find an unrelated bug. */
-  readonly failure: string;
+  /** The coarse fields of the identity of the failure that counts. A new seed may also find an unrelated bug. */
+  readonly failure:
+    | { readonly kind: 'violation'; readonly claim: string }
+    | { readonly kind: 'finding'; readonly finding: string; readonly error?: string };
   /** The settings of the original run that its script has replaced. */
   readonly plan: {
     readonly nemeses: readonly string[];

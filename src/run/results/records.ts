@@ -228,7 +228,7 @@ export function parseRecord(text: string): CommandRecord | null {
     const { format = 1, ...content } = JSON.parse(text) as { readonly format?: unknown };
     if (!isRecord(content)) return null;
     if (format === 1) return upgradeRecord(content);
-    return format === currentFormat ? content : null;
+    return format === 2 || format === currentFormat ? content : null;
   } catch {
     return null;
   }

@@ -35,6 +35,7 @@ import { disturbanceSchema, formatScript, scriptSchema } from '../script/script-
 import { findScriptProblem } from '../script/script-problems.ts';
 import { plannedSchedule } from './schedule-file.ts';
 import { duration, timingFields } from '../history/marks.ts';
+import { upgradeRecipe } from '../../stored/recipe.ts';
 
 export interface StoredPlan {
   readonly startedAt: string;
@@ -141,7 +142,7 @@ export const runSizeSchema: v.GenericSchema<unknown, RunSize> = v.object({
   faults: count(0),
   disturbances: count(0),
   operations: count(0),
-  unit: v.exactOptional(v.literal('command')),
+  unit: v.exactOptional(v.picklist(['command', 'race'])),
   clients: count(0),
   nodes: count(1),
   seconds: number,
@@ -339,7 +340,7 @@ export function readScriptFile(path: string): ReadPlan {
 type ParsedFile = PlanFile & Pick<ReadPlan, 'format'>;
 
 function parsePlanFile(content: unknown, path: string, invalid: (problem: string) => UsageError): ParsedFile {
-  const parsed = v.safeParse(schema, upgraded(content, path, upgradePlanFile), { abortEarly: true });
+  const parsed = v.safeParse(schema, upgraded(content, path, upgradePlanFile, upgradeRecipe), { abortEarly: true });
   if (!parsed.success) throw invalid(`${v.getDotPath(parsed.issues[0]) ?? 'top level'}: ${parsed.issues[0].message}`);
   return { ...parsed.output, format: (content as PlanFile).schema };
 }

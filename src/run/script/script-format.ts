@@ -52,7 +52,10 @@ const isStream = (entries: number[]): boolean =>
   entries.length % 2 === 0 && entries.every((at, index) => index % 2 === 1 || at >= (entries[index - 2] ?? 0));
 
 const recipe = v.strictObject({
-  failure: v.string(),
+  failure: v.variant('kind', [
+    v.strictObject({ kind: v.literal('violation'), claim: v.string() }),
+    v.strictObject({ kind: v.literal('finding'), finding: v.string(), error: v.exactOptional(v.string()) }),
+  ]),
   plan: v.strictObject({
     nemeses: v.array(v.string()),
     concurrency: v.pipe(count, v.minValue(1), v.maxValue(10_000)),

@@ -60,16 +60,6 @@ function listFaultSteps(marks: readonly MarkEvent[], nodes: RunPlan['nodes']): r
 }
 
 /**
- * Reduces a script to its first dump, which shows that the store has started, and its last command. That suffices for a
- * race that failed without a fault.
- */
-export function keepLastCommand(script: Script): Script {
-  const calls = script.actions.filter((action) => action.type === 'call');
-  const kept = [calls.find(({ f }) => f === readDump), calls.findLast(({ f }) => f === runCommand)];
-  return { ...script, actions: kept.flatMap((action) => (action === undefined ? [] : { ...action, at })), end: { at } };
-}
-
-/**
  * Returns a script of the commands, dumps and faults that started before `until`. It omits the commands that reached no
  * node.
  */

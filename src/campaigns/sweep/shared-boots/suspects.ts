@@ -12,7 +12,7 @@ import { claimedProperty, modelReports } from '../../../run/judge/models/model-r
 import { checkProperty, checkSettlement } from '../../../run/judge/models/property.ts';
 import type { Test } from '../../../run/plan/plan.ts';
 import { marksOf } from '../../../run/history/marks.ts';
-import { trialLimits } from '../../trials/trial.ts';
+import { trialLimits } from '../../trials/candidate.ts';
 import type { CaseRecord } from './boot-program.ts';
 import type { Boot } from './boot.ts';
 

@@ -51,7 +51,9 @@ export class MainPhase extends RunPhase {
   }
 
   #isCut(): boolean {
-    const { test, world, enteredAt, cut } = this.run;
+    const { test, world, enteredAt, cut, suspicion, pendingDifference } = this.run;
+    // Ending the phase now would leave a possible failure undecided.
+    if (suspicion?.isOpen === true || pendingDifference !== undefined) return false;
     const elapsed = nanoseconds(world.now() - enteredAt);
     return elapsed >= (test.plan.cutAt ?? cut?.poll(elapsed) ?? Infinity);
   }

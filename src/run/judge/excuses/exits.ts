@@ -9,7 +9,7 @@ import { describeObservation } from '../../../core/observed/observation-text.ts'
 import { type ObservationOf, ofKind } from '../../../core/observed/observations.ts';
 import { adviseOn } from '../../../report/notices.ts';
 import type { FindingReport } from '../../../report/run-report.ts';
-import { toIdentity, isSameWhenShrunk } from '../../facts/failure-identity.ts';
+import { identifyFinding } from '../../facts/failure-identity.ts';
 import { corruptedIn, listLastingFaults } from '../../facts/fault-log.ts';
 import { observationsIn } from '../../history/marks.ts';
 import type { Test } from '../../plan/plan.ts';
@@ -17,6 +17,7 @@ import { listStartFaults } from '../../plan/scheduled-faults.ts';
 import { whyMayStayDown } from '../../plan/survival.ts';
 import type { FaultCoverageInput } from '../coverage/fault-coverage.ts';
 import { loadOf } from '../../plan/load.ts';
+import { matches } from '../../../report/failure-symptom.ts';
 
 type Run = Pick<FaultCoverageInput, 'faults' | 'operations' | 'marks'>;
 type ExitEvent = ObservationOf<'exit'>;
@@ -74,7 +75,7 @@ const isExit = (finding: FindingReport): finding is ExitEvent => finding.kind ==
 const isAttemptOf = (finding: FindingReport, one: ExitEvent): boolean =>
   finding.node === one.node &&
   one.exit.circumstances.includes('restart') &&
-  isSameWhenShrunk(toIdentity({ ...finding, kind: one.kind }), toIdentity(one));
+  matches(identifyFinding(one), identifyFinding(finding), 'kind');
 
 function withoutShutdown(test: Test, one: ExitEvent): ExitEvent {
   if (!loadOf(test).requiresCleanStop) return one;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { RunReport } from '../../report/run-report.ts';
-import { judgeTrial } from './real-trial.ts';
+import { judgeTrial } from './real-size.ts';
 
 const model = { model: 'linearizable', judged: true, valid: true };
 const passed = { models: [model], findings: [], incidents: [], coverage: [], outcome: { exitCode: 0 } };

@@ -1,43 +1,40 @@
 /**
- * Runs one trial of shrinking: it simulates a smaller version of a failing run, and reports whether the failure still
- * occurs.
+ * Tries a candidate of shrinking, which is a smaller version of a failing run. If the failure recurs, it returns what the
+ * passes need to make further edits.
  */
 import { type Operation, operationsIn, effectsOf } from 'knossos-ts';
 import type { Unanswered } from '../../core/command-tally.ts';
 import type { RoleChange } from '../../core/inspection.ts';
-import type { NodeWarning } from '../../core/observed/node-warnings.ts';
 import type { Environment } from '../../environments/environment.ts';
 import type { Workload } from '../../generators/workload.ts';
-import { findAnomaly } from '../../run/explain/explain-run.ts';
-import { type CheckLimits, defaultCheckLimits } from '../../run/judge/models/model-reports.ts';
+import type { CheckLimits } from '../../run/judge/models/model-reports.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { resolve, resolveToRun } from '../../run/plan/expand.ts';
-import type { RunPlan } from '../../run/plan/plan.ts';
-import { run } from '../../run/run.ts';
-import type { RunSettings } from '../../run/settings.ts';
+import { type RunPlan, type Test, scriptIn } from '../../run/plan/plan.ts';
 import { ScriptRecorder } from '../../run/script/recorder.ts';
-import type { Script } from '../../run/plan/script.ts';
+import { type Script, faultsIn } from '../../run/plan/script.ts';
 import type { PlayedScenario } from '../../run/schedule/failovers/recording.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { type MarkEvent, marksOf } from '../../run/history/marks.ts';
-import type { Waits } from './brief-calls.ts';
+import { type Waits, withWaits } from './brief-calls.ts';
 import { type Alignment, ElectionAlignment } from './election-alignment.ts';
-import { type Failure, showsFailure } from './failure.ts';
+import { findEventTime, isEvent, isStall } from './failure.ts';
 import { measureWork } from './work.ts';
+import { runTrial, unsavedLimits } from '../trial.ts';
+import type { FinishedRun } from '../../run/finish.ts';
+import type { FailureSymptom } from '../../report/failure-symptom.ts';
 
 /** Plain data, so that it can be sent to a worker thread. */
 export interface TrialRequest {
   /** A plan with a script, or with a seed. */
   readonly plan: RunPlan;
-  readonly failure: Failure;
+  readonly failure: FailureSymptom;
   /** Set if the trial aligns the script's times and nodes with the elections of the run. */
   readonly alignment?: Alignment | undefined;
   /** The trial is aborted if it exceeds this number of steps per virtual second. */
   readonly stormLimit?: number | undefined;
   /** Shorter timeouts for the trial of a sequential script. */
   readonly waits?: Waits | undefined;
-  /** The violation that the trial of a sequential script must show, as `nameViolations` names it. */
-  readonly violation?: string | undefined;
 }
 
 export interface TrialResult {
@@ -74,12 +71,10 @@ export interface FailedTrial {
   readonly roles: readonly RoleChange[];
   /** The scenarios of `--fault-pattern failovers`. Empty for any other pattern, and for a script. */
   readonly scenarios: readonly PlayedScenario[];
-  /** The name of the violation, such as `lost write`. */
-  readonly anomaly: string | undefined;
+  /** The run's own identity for the failure. */
+  readonly found: FailureSymptom;
   /** For the workload `commands`, the object (such as a key or a table) that differed between two dumps of the data. */
   readonly object?: string | undefined;
-  /** The kind of warning about a node that preceded the failure, such as `lost-entry`. */
-  readonly rule: NodeWarning['kind'] | undefined;
 }
 
 /**
@@ -93,63 +88,112 @@ export type CallRole = 'evidence' | 'effect' | 'inert';
 export type RunTrial = (request: TrialRequest) => Promise<TrialResult>;
 
 /** The check limits of a trial. They are tight, because a candidate that takes long to check is no improvement. */
-export const trialLimits: CheckLimits = { ...defaultCheckLimits, milliseconds: 10_000, workers: 0, onlyClaims: true };
+export const trialLimits: CheckLimits = { ...unsavedLimits, milliseconds: 10_000 };
 
-/** The settings of a run that writes nothing to disk. */
-export const unsaved: Pick<RunSettings, 'resultsFolder' | 'version' | 'program' | 'limits'> = {
-  resultsFolder: null,
-  version: '',
-  program: '',
-  limits: trialLimits,
-};
-
-export async function runTrial(
-  { plan, failure, alignment }: TrialRequest,
+export async function tryCandidate(
+  request: TrialRequest,
   environment: Environment,
   catalogue: Catalogue,
+  signal: AbortSignal = new AbortController().signal,
 ): Promise<TrialResult> {
+  const start = performance.now();
+  const { test, recorder } = prepare(request, environment, catalogue);
+  const trial = await runTrial({ test, environment, recorder, signal, limits: trialLimits, expects: request.failure });
+  const { report, found } = trial;
+  const steps = report.trace?.events ?? 0;
+  const work = report.trace === null ? (performance.now() - start) / 1000 : measureWork(test.system.kind, report);
+  const cost = { steps, work, unanswered: report.commandTally?.unanswered };
+  if (found === undefined || signal.aborted) return { ...cost, failed: null };
+  const failed: FailedTrial = {
+    ...(recorder === undefined ? describeSequence(request, trial) : describeRecording(request, trial, test, recorder)),
+    found,
+    trace: report.trace?.hash ?? '',
+    unconfirmed: report.faults.flatMap(({ proof }, index) => (proof.held ? [] : [index])),
+    object: report.commandTally?.object,
+  };
+  return { ...cost, failed };
+}
+
+/** A sequential script runs in any environment, and is not recorded. Any other plan is simulated and recorded. */
+function prepare({ plan, alignment, waits }: TrialRequest, environment: Environment, catalogue: Catalogue) {
+  const script = scriptIn(plan);
+  if (script?.isSequential === true) {
+    const brief = waits === undefined ? plan : withWaits(plan, waits);
+    return { test: resolve(withOwnNemeses({ ...brief, stopsEarly: true }), catalogue), recorder: undefined };
+  }
   const test =
-    plan.pattern.kind !== 'script'
+    script === undefined
       ? resolveToRun(plan, { ...environment, reason: '' }, catalogue)
       : resolve({ ...plan, nemeses: ['none'] }, catalogue);
-  const recorder = new ScriptRecorder(
-    test.plan,
-    plan.pattern.kind === 'script'
-      ? alignment && new ElectionAlignment(plan.pattern.script, test.plan, alignment)
-      : undefined,
-  );
-  const { signal } = new AbortController();
-  const { report, history } = await run({ ...unsaved, test, environment, recorder, signal });
-  const steps = report.trace?.events ?? 0;
-  const work = measureWork(test.system.kind, report);
-  if (!showsFailure(report, failure)) return { steps, work, failed: null };
+  const adapter = script && alignment && new ElectionAlignment(script, test.plan, alignment);
+  return { test, recorder: new ScriptRecorder(test.plan, adapter) };
+}
+
+/**
+ * Returns the plan with exactly the nemeses that its script uses. They must be listed, because real nodes get their own
+ * namespaces and disks only if one of the plan's nemeses needs them.
+ */
+export function withOwnNemeses(plan: RunPlan): RunPlan {
+  const nemeses = new Set(faultsIn(scriptIn(plan) as Script).map(({ nemesis }) => nemesis));
+  return { ...plan, nemeses: nemeses.size === 0 ? ['none'] : [...nemeses] };
+}
+
+type Steps = Omit<FailedTrial, 'found' | 'trace' | 'unconfirmed' | 'object'>;
+
+/** Returns the script without the actions that had not started when the failure showed. */
+function describeSequence({ plan, failure }: TrialRequest, { report, history }: FinishedRun): Steps {
+  const script = scriptIn(plan) as Script;
+  const until = findFailureEnd(report, failure);
+  const left = {
+    call: history.filter(({ type, time }) => type === 'invoke' && time < until).length,
+    inject: report.faults.filter(({ begunAt }) => begunAt < until).length,
+    heal: Infinity,
+  };
+  const end = script.actions.findIndex(({ type }) => left[type]-- === 0);
+  const actions = end < 0 ? script.actions : script.actions.slice(0, end);
+  return {
+    script: { ...script, actions, end: { at: actions.at(-1)?.at ?? script.end.at } },
+    flatScript: null,
+    visibleAt: Math.min(until, history.at(-1)?.time ?? 0),
+    calls: [],
+    roles: [],
+    scenarios: [],
+  };
+}
+
+function describeRecording(
+  { plan, failure }: TrialRequest,
+  { report, history }: FinishedRun,
+  { workload }: Test,
+  recorder: ScriptRecorder,
+): Steps {
   const evidence = findEvidence(report, failure);
   const offending = new Set(evidence.operations.map(({ id }) => id));
-  const needsLivenessPhase = failure.kind === 'stall' && plan.stallTime !== undefined;
-  const warning = report.incidents[0]?.warning?.kind;
-  const failed: FailedTrial = {
+  const needsLivenessPhase = isStall(failure) && plan.stallTime !== undefined;
+  // Only the final reads tell a lost write from a stale read.
+  const needsFinalReads = evidence.at === null || (failure.kind === 'violation' && failure.changesData === true);
+  return {
     script: recorder.script(),
     flatScript:
       plan.pattern.kind !== 'script' && !needsLivenessPhase
-        ? recorder.flatScript(evidence.at === null ? 'recover' : 'stop')
+        ? recorder.flatScript(needsFinalReads ? 'recover' : 'stop')
         : null,
-    trace: report.trace?.hash ?? '',
     visibleAt: evidence.at,
     settledAt: needsLivenessPhase ? findSettling(marksOf(history)) : undefined,
     calls: operationsIn(history).map((operation) =>
-      offending.has(operation.id) ? 'evidence' : roleOf(operation, test.workload),
+      offending.has(operation.id) ? 'evidence' : roleOf(operation, workload),
     ),
-    unconfirmed: report.faults.flatMap(({ proof }, index) => (proof.held ? [] : [index])),
     roles: recorder.roles,
     scenarios: recorder.scenarios,
-    anomaly: findAnomaly(report.incidents),
-    object: report.commandTally?.object,
-    // Do not count an exit after a thread stall as a broken rule. Shrinking preserves broken rules, so it would keep
-    // the stall even if the failure does not need it.
-    rule: warning === 'exit-after-stall' ? undefined : warning,
   };
-  return { steps, work, failed };
 }
+
+/**
+ * Returns the time at which a violation became visible, so that later steps can be cut from the script. Returns
+ * Infinity for other failures, because a crash may be noticed late.
+ */
+export const findFailureEnd = (report: RunReport, failure: FailureSymptom): number =>
+  (failure.kind === 'violation' ? findEvidence(report, failure).at : null) ?? Infinity;
 
 /** Returns the time of the last change of faults or phases before the stall was reported. */
 function findSettling(marks: readonly MarkEvent[]): number | undefined {
@@ -164,15 +208,12 @@ function roleOf(operation: Operation, { updates = [] }: Workload): CallRole {
 }
 
 /** Returns the earliest counterexample or crash, and the time at which the failure became visible. */
-export function findEvidence(
+function findEvidence(
   { models, findings }: RunReport,
-  failure: Failure,
+  failure: FailureSymptom,
 ): { readonly operations: readonly Operation[]; readonly at: number | null } {
-  if (failure.kind === 'crash') {
-    const times = findings.filter((one) => showsFailure({ models: [], findings: [one] }, failure)).map(({ at }) => at);
-    return { operations: [], at: Math.min(...times) };
-  }
-  const violated = models.find(({ model }) => failure.kind === 'violation' && model === failure.model);
+  if (isEvent(failure)) return { operations: [], at: findEventTime({ findings }, failure) };
+  const violated = models.find(({ model }) => failure.kind === 'violation' && model === failure.claim);
   if (violated === undefined) return { operations: [], at: null };
   const { operations = [] } = violated.counterexamples[0] ?? violated.refutation ?? {};
   if (violated.model === 'eventual' || violated.refutation?.needsFinalPhase === true) return { operations, at: null };
