@@ -31,7 +31,15 @@ async function longRun(): Promise<FinishedRun> {
   const request = { system: 'raft', nemesis: ['partition', 'kill'], seed: 1, ...load };
   const test = expand(request, { ...environment, reason: '' }, { systems, workloads, nemeses });
   const signal = new AbortController().signal;
-  return runTrial({ test, environment, resultsFolder: null, version: '', program: '', limits: defaultCheckLimits, signal });
+  return runTrial({
+    test,
+    environment,
+    resultsFolder: null,
+    version: '',
+    program: '',
+    limits: defaultCheckLimits,
+    signal,
+  });
 }
 
 interface Opening {

@@ -10,7 +10,7 @@ import { parseArgs } from 'node:util';
 import { execa } from 'execa';
 import { readSymptoms } from '../../src/campaigns/known-failures/keep.ts';
 import { ignoreErrors } from '../../src/core/errors.ts';
-import { describeSymptom } from '../../src/report/failure-symptom.ts';
+import { describeSymptom } from '../../src/report/failure-id.ts';
 import { runFolders } from '../../src/run/results/run-folders.ts';
 import { peekPlan } from '../../src/run/results/stored-plan.ts';
 import { root } from '../search/programs.ts';

@@ -34,7 +34,11 @@ export const simulate = (test: Test, environment: Environment = simulation()): P
   runTrial({ test, environment });
 
 const inProcess: RunTrial = (request) =>
-  tryCandidate(request, simulation(request.stormLimit === undefined ? {} : { stormLimit: request.stormLimit }), catalogue);
+  tryCandidate(
+    request,
+    simulation(request.stormLimit === undefined ? {} : { stormLimit: request.stormLimit }),
+    catalogue,
+  );
 
 /** Shrinks a failed run on one core, within a budget of work. */
 export async function shrinkCase(test: Test, report: RunReport, work: number): Promise<ShrunkCase> {
@@ -49,7 +53,12 @@ export async function shrinkCase(test: Test, report: RunReport, work: number): P
     budget: { work, timeUsed: () => 0 },
   });
   const used = spent();
-  return { failure: failure.kind === 'finding' ? failure.finding : failure.kind, plan, exitCode: plan && (await replayExitCode(plan)), cpuSeconds: used };
+  return {
+    failure: failure.kind === 'finding' ? failure.finding : failure.kind,
+    plan,
+    exitCode: plan && (await replayExitCode(plan)),
+    cpuSeconds: used,
+  };
 }
 
 export const replayExitCode = async (plan: RunPlan): Promise<number> =>

@@ -5,7 +5,7 @@ import type { CommandRule, CommandSteps, ReportedStart, StoreSetup } from '../..
 import { traitsOf } from '../../src/core/environment-traits.ts';
 import { pluralize } from '../../src/core/format.ts';
 import { quoteLiteral } from '../../src/core/shell-quote.ts';
-import { exitFindings } from '../../src/report/failure-symptom.ts';
+import { exitFindings } from '../../src/report/failure-id.ts';
 import { hideKnownSecrets, hidePaths, hidePrivateText } from '../../src/report/private-text.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { describeRate, describeStart, formatOrder, formatStep } from '../race-text.ts';

@@ -13,7 +13,7 @@ import { groupSuffix } from '../groups.ts';
 import { endedBefore, getIncidentFaults, incidentTime, isNeeded } from '../incidents.ts';
 import { getReasons, getVerdict } from '../verdict.ts';
 import { faultName, serviceNamer } from '../wording.ts';
-import { distinctSymptoms } from '../../src/report/failure-symptom.ts';
+import { distinctSymptoms } from '../../src/report/failure-id.ts';
 
 /**
  * Returns the exit code of a row. With a planted bug, the row tests whether the harness finds that bug, so a passing

@@ -5,14 +5,14 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ignoreErrors } from '../core/errors.ts';
-import { type FailureSymptom, distinctSymptoms, omitAlias } from '../report/failure-symptom.ts';
+import { type FailureId, distinctSymptoms, omitAlias } from '../report/failure-id.ts';
 import type { Tested } from './known-verdict.ts';
 
 export const failureFile = 'failure.json';
 
 export interface SavedSymptoms {
   readonly tested: Tested;
-  readonly symptoms: readonly FailureSymptom[];
+  readonly symptoms: readonly FailureId[];
 }
 
 /** An error is ignored, because a folder that cannot be written is reported when the run itself is saved. */

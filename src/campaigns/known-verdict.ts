@@ -4,7 +4,7 @@
  * still exits with 0.
  */
 import { formatCount, pluralize } from '../core/format.ts';
-import type { FailureSymptom } from '../report/failure-symptom.ts';
+import type { FailureId } from '../report/failure-id.ts';
 import { type KnownFailures, type LikeCount, nameEntries } from '../report/known-failures.ts';
 import type { RunOutcome, RunReport } from '../report/run-report.ts';
 import { type SeedResult, hasTestedOthers, isFailing } from './seed-result.ts';
@@ -36,7 +36,7 @@ export interface Comparison {
    * Compares a run's symptoms with the unfixed known failures. If one of them has all of these symptoms, `like` names
    * it. Otherwise `unlike` explains the mismatch. Both are missing if no known failure applies to this test.
    */
-  readonly compare: (symptoms: readonly FailureSymptom[], workload?: string) => Pick<SeedResult, 'like' | 'unlike'>;
+  readonly compare: (symptoms: readonly FailureId[], workload?: string) => Pick<SeedResult, 'like' | 'unlike'>;
 }
 
 /**

@@ -114,7 +114,10 @@ export function requireSafeSeeds(first: number, count: number): void {
 }
 
 /** Returns the options that the user set, grouped by owner (system or workload). */
-export const userSettings = ({ set = {} }: Pick<PlanRequest, 'set'>, { system, workload }: Test): ReturnType<typeof parseSettings> =>
+export const userSettings = (
+  { set = {} }: Pick<PlanRequest, 'set'>,
+  { system, workload }: Test,
+): ReturnType<typeof parseSettings> =>
   parseSettings(set, [
     { owner: 'system', name: system.name, definitions: system.options },
     { owner: 'workload', name: workload.name, definitions: workload.options },

@@ -4,7 +4,7 @@ import { inSeconds } from '../core/time.ts';
 import type { Environment } from '../environments/environment.ts';
 import { enclosedFaults } from '../environments/local/isolated/enclosure.ts';
 import { capabilitiesOf } from '../protocol/system-capabilities.ts';
-import type { FailureSymptom } from '../report/failure-symptom.ts';
+import type { FailureId } from '../report/failure-id.ts';
 import type { Progress } from '../run/drive/progress.ts';
 import { defaultCheckLimits } from '../run/judge/models/model-reports.ts';
 import type { Catalogue } from '../run/plan/catalogue.ts';
@@ -95,7 +95,7 @@ export async function runTest(
 export function saveSymptoms(
   setup: Setup,
   finished: FinishedRun,
-  symptoms: readonly FailureSymptom[] | undefined = finished.report.symptoms,
+  symptoms: readonly FailureId[] | undefined = finished.report.symptoms,
 ): FinishedRun {
   const tested = setup.comparison?.tested;
   if (symptoms !== undefined && tested !== undefined)

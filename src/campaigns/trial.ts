@@ -2,7 +2,7 @@
  * A trial runs a plan in an environment, and says whether a given failure recurred. Every run of every command is a trial.
  * A seed is a trial that expects no failure.
  */
-import { type Depth, type FailureSymptom, matches } from '../report/failure-symptom.ts';
+import { type Depth, type FailureId, matches } from '../report/failure-id.ts';
 import type { RunReport } from '../report/run-report.ts';
 import type { FinishedRun } from '../run/finish.ts';
 import { finalReadsItem } from '../run/judge/coverage/coverage-item.ts';
@@ -22,11 +22,11 @@ export type TrialVerdict = 'recurred' | 'other-failure' | 'passed' | 'undecided'
 export interface Trial extends FinishedRun {
   readonly verdict: TrialVerdict;
   /** The run's own identity for the failure that has recurred. */
-  readonly found?: FailureSymptom;
+  readonly found?: FailureId;
 }
 
 export interface Expectation {
-  readonly expects?: FailureSymptom | null | undefined;
+  readonly expects?: FailureId | null | undefined;
   /** How closely the run's failure must match. Default: `harm`. */
   readonly depth?: Depth;
 }
@@ -38,7 +38,14 @@ export const unsavedLimits: CheckLimits = { ...defaultCheckLimits, workers: 0, o
 
 export async function runTrial(settings: TrialSettings): Promise<Trial> {
   const { signal } = new AbortController();
-  const finished = await run({ resultsFolder: null, version: '', program: '', limits: unsavedLimits, signal, ...settings });
+  const finished = await run({
+    resultsFolder: null,
+    version: '',
+    program: '',
+    limits: unsavedLimits,
+    signal,
+    ...settings,
+  });
   return { ...finished, ...judgeTrial(finished.report, settings) };
 }
 
@@ -63,5 +70,5 @@ export function judgeTrial(
 }
 
 /** Of a claim's violations, only the worst can be the expected failure, because the run's report leads with that one. */
-const listCandidates = (ids: readonly FailureSymptom[] = [], expected: FailureSymptom): readonly FailureSymptom[] =>
+const listCandidates = (ids: readonly FailureId[] = [], expected: FailureId): readonly FailureId[] =>
   expected.kind === 'violation' ? ids.filter((one) => matches(one, expected, 'kind')).slice(0, 1) : ids;

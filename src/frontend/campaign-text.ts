@@ -150,7 +150,9 @@ export function formatDetails(details: ExplorationDetails): string {
     ]),
     ...exploration.unexplained.flatMap((one) => formatUnexplained(one, details)),
     ...(failures.length > 0 ? [] : [...details.saved]).flatMap(([seed, { path, details: lines }]) =>
-      lines === undefined || exploration.unexplained.some(({ first }) => first === seed) ? [] : field(`seed ${seed}`, [...lines, `The logs and files are in ${path}`].join('\n')),
+      lines === undefined || exploration.unexplained.some(({ first }) => first === seed)
+        ? []
+        : field(`seed ${seed}`, [...lines, `The logs and files are in ${path}`].join('\n')),
     ),
     ...(hidden > 0 ? ['', `${pluralize(hidden, 'more seed')} failed. Add --json to list all failures.`] : []),
     ...(failures.length === 0 ? [] : describeKnown(exploration.outcome.known)),

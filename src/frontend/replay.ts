@@ -27,7 +27,7 @@ import { runResult } from './run-result.ts';
 import { showEvents } from './show-events.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 import type { Result } from './result.ts';
-import type { FailureSymptom } from '../report/failure-symptom.ts';
+import type { FailureId } from '../report/failure-id.ts';
 
 export async function showReplay(options: ReplayArguments, terminal: Terminal, { path }: Invocation): Promise<Result> {
   if (path !== undefined && isFailuresFolder(path))
@@ -122,7 +122,7 @@ function describeStop(stop: ReplayEvent & { type: 'stopped' }): readonly string[
   ];
 }
 
-function describeRun({ folder, recurred, outcome }: ReplayedRun, failure: FailureSymptom | null): string {
+function describeRun({ folder, recurred, outcome }: ReplayedRun, failure: FailureId | null): string {
   const where = folder === null ? '' : ` (${folder})`;
   if (recurred) return `the failure recurred${where}`;
   if (outcome.exitCode === 0) return `passed${where}`;

@@ -26,7 +26,7 @@ import { describeMembers } from '../catalogue/resolve-store.ts';
 import { ignoreErrors } from '../core/errors.ts';
 import { formatCount, pluralize } from '../core/format.ts';
 import { formatRunTime } from '../core/time-format.ts';
-import { distinctSymptoms } from '../report/failure-symptom.ts';
+import { distinctSymptoms } from '../report/failure-id.ts';
 import { hasNewFailure } from '../report/known-failures.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 import type { RunSummary } from '../report/run-summary.ts';

@@ -1,6 +1,6 @@
 /** Compares each run with earlier runs of the same plan, and reports changed verdicts and unusual metrics. */
 import { type Drift, findDrifts } from './drift.ts';
-import { keyOf } from './failure-symptom.ts';
+import { keyOf } from './failure-id.ts';
 import { type LostReach, findLostReach } from './lost-reach.ts';
 import type { CommandRecord, RunSummary } from './run-summary.ts';
 import { type Surge, findSurges } from './surges.ts';

@@ -23,7 +23,7 @@ import type { CurrentFormat } from '../core/file-format.ts';
 import type { Json } from '../core/json.ts';
 import type { Caveat } from './caveats.ts';
 import type { CheckAccount } from './checks.ts';
-import type { FailureSymptom } from './failure-symptom.ts';
+import type { FailureId } from './failure-id.ts';
 import type { ClockOffset, FalseSuspicion, Incident, Interval, RoleChange } from './incident.ts';
 import type { KnownFailures } from './known-failures.ts';
 import type { MessageTrace } from './message-trace.ts';
@@ -80,7 +80,7 @@ export interface RunReport {
   readonly identity: PlanIdentity;
   readonly outcome: RunOutcome;
   /** The identities of the run's failures, the main one first, or else of its unexplained observations. */
-  readonly symptoms?: readonly FailureSymptom[];
+  readonly symptoms?: readonly FailureId[];
   /** `outcome.reasons` as data, in the same order. */
   readonly reasonData?: readonly VerdictReason[];
   /** The settings of a store and its client that a pass depends on. Missing if only the claims were checked. */

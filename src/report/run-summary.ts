@@ -3,7 +3,7 @@
  * cover many seeds of one plan. Each command saves its rows as a record in the results folder.
  */
 import type { Property } from '../core/observed/assertions.ts';
-import type { FailureSymptom } from './failure-symptom.ts';
+import type { FailureId } from './failure-id.ts';
 import type { KnownFailures } from './known-failures.ts';
 import type { RunOutcome, Served } from './run-report.ts';
 import type { Shrinkage } from './shrinkage.ts';
@@ -51,7 +51,7 @@ export interface RunSummary {
    */
   readonly notes?: readonly string[] | undefined;
   /** The symptoms of the failures that made the exit code 1, before shrinking. Missing if they are unknown. */
-  readonly symptoms?: readonly FailureSymptom[] | undefined;
+  readonly symptoms?: readonly FailureId[] | undefined;
   /** Set if some failures were like an entry in the folder of failures. With the exit code 0, all were tolerated. */
   readonly known?: KnownFailures | undefined;
   /** Set if the script of an open entry failed just before these runs. A pass then does not count as a recovery. */

@@ -32,7 +32,7 @@ export interface RunSize {
   readonly disturbances: number;
   /** The number of operations, excluding the final reads that the harness adds after healing. */
   readonly operations: number;
-  /** Set if `operations` counts only a store's own commands, and not the dumps between them. */
+  /** Set if `operations` counts only a store's own commands or races, and not the dumps between them. */
   readonly unit?: 'command' | 'race';
   readonly clients: number;
   readonly nodes: number;

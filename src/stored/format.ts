@@ -26,10 +26,17 @@ export function refuseNewer(format: unknown, path: string): void {
  * `upgrades` has the upgrade from format 1, then that from format 2, and so on. Omit the last ones if they change nothing.
  * @throws UsageError if a newer version of harness wrote the file.
  */
-export function upgraded(content: unknown, path: string, ...upgrades: readonly ((stored: Fields) => Fields)[]): unknown {
+export function upgraded(
+  content: unknown,
+  path: string,
+  ...upgrades: readonly ((stored: Fields) => Fields)[]
+): unknown {
   if (!isFields(content)) return content;
   const { schema } = content;
   refuseNewer(schema, path);
   if (!Number.isInteger(schema) || Number(schema) < 1) return content;
-  return { ...upgrades.slice(Number(schema) - 1).reduce((file, upgrade) => upgrade(file), content), schema: currentFormat };
+  return {
+    ...upgrades.slice(Number(schema) - 1).reduce((file, upgrade) => upgrade(file), content),
+    schema: currentFormat,
+  };
 }

@@ -49,9 +49,13 @@ interface TotalsOfFormat2 {
 /** Lists the unexplained observations. Format 2 had them among the seeds that had tested too little. */
 export function addUnexplained(file: Fields): Fields {
   const { undecided, ...totals } = file['totals'] as TotalsOfFormat2;
-  const unknown = undecided
-    .slice(0, 1)
-    .map(({ seed: first, reason }) => ({ kind: 'unknown', identity: 'unknown', reason, seeds: totals.kinds.unknown, first }));
+  const unknown = undecided.slice(0, 1).map(({ seed: first, reason }) => ({
+    kind: 'unknown',
+    identity: 'unknown',
+    reason,
+    seeds: totals.kinds.unknown,
+    first,
+  }));
   const others = totals.doubts.flatMap(({ cause, ...doubt }) => {
     const spins = cause?.kind === 'coverage' && cause.observations?.some(({ kind }) => kind === 'spin') === true;
     return spins || cause?.kind === 'refused-calls' ? { kind: 'inconclusive', identity: cause.kind, ...doubt } : [];

@@ -1,6 +1,6 @@
 /** Describes a failure as version 1.0 did, so that the known failures that it saved still match. */
 import type { NodeExit } from '../core/observed/exits.ts';
-import type { FailureSymptom } from '../report/failure-symptom.ts';
+import type { FailureId } from '../report/failure-id.ts';
 
 /** Returns the error that version 1.0 recorded for this kind of finding, if it differs from today's. */
 export function formerError(
@@ -13,5 +13,5 @@ export function formerError(
 }
 
 /** Whether version 1.0 gave the outcome `crashed` to a failed case of a network sweep, as it did after a memory error. */
-export const wasCrashedCase = (symptoms: readonly FailureSymptom[]): boolean =>
+export const wasCrashedCase = (symptoms: readonly FailureId[]): boolean =>
   symptoms.every((one) => one.kind === 'finding' && one.finding === 'exit');

@@ -5,13 +5,13 @@ import { toCaseResult } from '../../src/campaigns/sweep/case-outcome.ts';
 import { fakeSeedResult } from '../../src/campaigns/testing/seed-results.ts';
 import { withOutput } from '../../src/environments/program-error.ts';
 import { readExit } from '../../src/environments/read-exit.ts';
-import { type FailureSymptom, areAllAmong } from '../../src/report/failure-symptom.ts';
+import { type FailureId, areAllAmong } from '../../src/report/failure-id.ts';
 import { listSymptoms } from '../../src/run/facts/failure-identity.ts';
 
 const read = (file: string): string =>
   readFileSync(new URL(`../../src/environments/testdata/crashes/${file}`, import.meta.url), 'utf8');
 
-function symptomsOf(recorded: string): readonly FailureSymptom[] {
+function symptomsOf(recorded: string): readonly FailureId[] {
   const code = Number.parseInt(recorded);
   const output = recorded.slice(recorded.indexOf('\n'));
   const text = withOutput(`n1 exited with code ${code}`, output);
@@ -22,7 +22,7 @@ function symptomsOf(recorded: string): readonly FailureSymptom[] {
   });
 }
 
-it.each(Object.entries<FailureSymptom>(JSON.parse(read('symptoms-1.0.json'))))(
+it.each(Object.entries<FailureId>(JSON.parse(read('symptoms-1.0.json'))))(
   'an entry of version 1.0 still matches %s',
   (file, known) => {
     expect(areAllAmong(symptomsOf(read(file)), [known], true)).toBe(true);

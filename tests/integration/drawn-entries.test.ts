@@ -8,7 +8,7 @@ import { readEntries } from '../../src/campaigns/known-failures/entries.ts';
 import { OpenEntries } from '../../src/campaigns/known-failures/open-entries.ts';
 import type { Setup } from '../../src/campaigns/run-test.ts';
 import { catalogue } from '../../src/catalogue/built-in.ts';
-import type { FailureSymptom } from '../../src/report/failure-symptom.ts';
+import type { FailureId } from '../../src/report/failure-id.ts';
 import type { PlanRequest } from '../../src/run/plan/expand.ts';
 import { stores } from '../../systems/stores/index.ts';
 
@@ -16,7 +16,7 @@ const stale = { kind: 'violation', claim: 'linearizable', anomaly: 'stale read' 
 const stall = { kind: 'finding', finding: 'liveness' } as const;
 
 /** Whether an entry from the workload `register` with these options is like a seed that has its symptom under `workload`. */
-async function isLike(symptom: FailureSymptom, options: string, workload: string, request: Partial<PlanRequest>) {
+async function isLike(symptom: FailureId, options: string, workload: string, request: Partial<PlanRequest>) {
   const folder = mkdtempSync(join(tmpdir(), 'harness-entries-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const tested = [{ system: 'etcd', workload: 'register', options }];
@@ -32,7 +32,7 @@ async function isLike(symptom: FailureSymptom, options: string, workload: string
   return comparison?.compare([symptom], workload).like !== undefined;
 }
 
-it.each<[string, boolean, FailureSymptom, string, string, Partial<PlanRequest>]>([
+it.each<[string, boolean, FailureId, string, string, Partial<PlanRequest>]>([
   ['a stall under another drawn workload', true, stall, '', 'append', {}],
   ['a stall under a workload that the user chose', false, stall, '', 'append', { workload: 'append' }],
   ['a violation under another drawn workload', false, stale, '', 'set', {}],

@@ -9,21 +9,21 @@ import { showsFailure } from '../../src/campaigns/trials/failure.ts';
 import { shrinkSimulation } from '../../src/campaigns/shrink/shrink-simulation.ts';
 import { type RunTrial, runTrial } from '../../src/campaigns/trials/candidate.ts';
 import { observeRun, planTest, withScript } from './runs.ts';
-import type { FailureSymptom } from '../../src/report/failure-symptom.ts';
+import type { FailureId } from '../../src/report/failure-id.ts';
 import { findFailure } from '../../src/run/facts/failure-identity.ts';
 
 const short = { nodeCount: 3, concurrency: '1n', rate: 15, timeLimit: 5, nemesisInterval: 1 };
 const staleRead = { system: 'raft', bug: 'stale-read', nemesis: ['partition:primary'], nemesisInterval: 2, seed: 5 };
-const linearizable: FailureSymptom = { kind: 'violation', model: 'linearizable' };
+const linearizable: FailureId = { kind: 'violation', model: 'linearizable' };
 
 const runner: RunTrial = (request) =>
   runTrial(request, simulation(request.stormLimit === undefined ? {} : { stormLimit: request.stormLimit }), catalogue);
 
-const shrink = (test: Test, failure: FailureSymptom, runners = [runner], work = 60): Promise<RunPlan | null> =>
+const shrink = (test: Test, failure: FailureId, runners = [runner], work = 60): Promise<RunPlan | null> =>
   shrinkSimulation({ test, failure, from: null, runners, budget: { work, timeUsed: () => 0 } });
 
 /** Checks that a shrunk plan can be saved, that it fails as recorded, and that the correct system passes it. */
-async function expectRegressionTest(plan: RunPlan | null, failure: FailureSymptom): Promise<RunPlan> {
+async function expectRegressionTest(plan: RunPlan | null, failure: FailureId): Promise<RunPlan> {
   if (plan === null) throw new Error('the failure was not repeated');
   if (plan.pattern.kind !== 'script') throw new Error('the shrunk plan has no script');
   const { script } = plan.pattern;
@@ -37,7 +37,7 @@ async function expectRegressionTest(plan: RunPlan | null, failure: FailureSympto
   return plan;
 }
 
-const cases: readonly (readonly [name: string, PlanRequest, Partial<FailureSymptom>])[] = [
+const cases: readonly (readonly [name: string, PlanRequest, Partial<FailureId>])[] = [
   ['a violation', staleRead, linearizable],
   [
     'a transaction anomaly',

@@ -18,6 +18,7 @@ import type { Call } from '../../src/protocol/client.ts';
 import type { Outcome } from '../../src/protocol/outcomes.ts';
 import type { WorkloadPlan } from '../../src/generators/workload.ts';
 import { describeChange } from './breach-text.ts';
+import { minIdleChanges } from './rules.ts';
 
 /** A sequence of calls and pauses. Each `yield` of a call returns its outcome. */
 export type Steps<Result = void> = Generator<Call | Duration, Result, Outcome>;
@@ -42,11 +43,6 @@ export const retries: { readonly attempts: number; readonly pause: Duration } = 
  * - `maxPause`: the longest pause between two dumps. The pause doubles until it reaches this value.
  */
 const idleWatch = { short: 7, long: 63, maxPause: 16 };
-
-/**
- * After this many changes without a command or a fault, the checker blames another writer, such as a background job.
- */
-export const minIdleChanges = 2;
 
 const dumpCall = (value: DumpRequest): Call => ({ f: readDump, key: noKey, value });
 
@@ -145,7 +141,9 @@ export class Calls {
    * Only the checker knows whether a fault explains a missing reply.
    */
   endsRounds(outcome: Outcome): boolean {
-    return outcome.type === 'info' ? this.#hasFailed() : hasInternalError(outcome) && this.#suspect('an internal error');
+    return outcome.type === 'info'
+      ? this.#hasFailed()
+      : hasInternalError(outcome) && this.#suspect('an internal error');
   }
 
   /** Waits until the dumps agree, and returns whether the run can go on. */

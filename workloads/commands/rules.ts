@@ -27,7 +27,6 @@ import {
   runCommand,
   withoutReply,
 } from '../../src/core/store-commands.ts';
-import { minIdleChanges } from './calls.ts';
 import { type Silence, judgeSilence } from './hangs.ts';
 import { findLikelyCommand } from './refusals.ts';
 
@@ -81,6 +80,9 @@ export interface Ruling {
   /** The commands that timed out although the store was healthy. This includes those that may only have been slow. */
   readonly silences: readonly Silence[];
 }
+
+/** After this many changes without a command or a fault, the checker blames another writer, such as a background job. */
+export const minIdleChanges = 2;
 
 export const pointOf = (dump: Operation): QuietPoint => dump.output as unknown as QuietPoint;
 

@@ -37,7 +37,7 @@ export function planSearch(support: CommandSupport, plan: WorkloadPlan): SearchP
     hasFaults: plan.hasFaults === true,
     nodeCount: plan.nodeCount,
     hasFailed: plan.hasFailed,
-  onSuspicion: plan.onSuspicion,
+    onSuspicion: plan.onSuspicion,
   };
 }
 

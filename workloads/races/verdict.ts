@@ -3,7 +3,14 @@
  * replicas, takes precedence over a failed race.
  */
 import type { Operation } from 'knossos-ts';
-import { type CommandTally, type RaceCounts, type Unexplained, describeCommandCounts, discardAdvice, findUnjudgedKinds } from '../../src/core/command-tally.ts';
+import {
+  type CommandTally,
+  type RaceCounts,
+  type Unexplained,
+  describeCommandCounts,
+  discardAdvice,
+  findUnjudgedKinds,
+} from '../../src/core/command-tally.ts';
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import { listInterleavings } from '../../src/core/races/orders.ts';
 import { type Race, type RaceFailure, type RaceSyntax, confirmation, isRaceCommand } from '../../src/core/race.ts';

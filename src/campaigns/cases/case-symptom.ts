@@ -4,7 +4,7 @@
  * mistaken for a known one.
  */
 import type { CallEffect, CallSite } from '../../core/observed/disk-calls.ts';
-import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { FailureId } from '../../report/failure-id.ts';
 
 /**
  * The number of innermost stack frames that name a call site. The outer frames change more often, and say less about
@@ -19,7 +19,7 @@ const siteDepth = 3;
 export function toDiskSymptom(
   outcome: string,
   { effect, site }: { readonly effect: CallEffect; readonly site: Pick<CallSite, 'call' | 'file' | 'functions'> },
-): FailureSymptom {
+): FailureId {
   const callers = site.functions.slice(0, siteDepth).join(' < ');
   return {
     kind: 'case',

@@ -87,8 +87,7 @@ export async function runListing(
     onCall: listsCalls ? (call) => add(calls, call) : undefined,
     onMessage: listsMessages ? (message) => add(messages, message) : onMessage,
   }));
-  const runWith = (logFolder?: string) =>
-    runTrial({ ...directing, test, completed, environment, logFolder, signal });
+  const runWith = (logFolder?: string) => runTrial({ ...directing, test, completed, environment, logFolder, signal });
   const finished = await (test.system.kind === 'store' ? withStartLogs(setup, 'sweep', runWith) : runWith());
   const mainAt = mainPhaseStart(marksOf(finished.history)) ?? Infinity;
   const rebase = <T extends { readonly at: number }>(list: readonly T[]): readonly T[] =>

@@ -102,7 +102,12 @@ export class ControlRuns {
   async decide(planned: IsolatedRun, result: SeedResult, script: Script, run: Run): Promise<PlacedResult> {
     using _ = await this.#turns.take();
     const placed = mayHang(result)
-      ? await this.#decideHang({ ...planned, mayDrop: planned.mayDrop === true && this.#hasNewFailure }, result, script, run)
+      ? await this.#decideHang(
+          { ...planned, mayDrop: planned.mayDrop === true && this.#hasNewFailure },
+          result,
+          script,
+          run,
+        )
       : await this.#omitKnownChange({ ...planned, mayDrop: false }, result, script, run);
     return { ...placed, screened: planned.request };
   }

@@ -18,9 +18,12 @@ import type { Waits } from '../trials/brief-calls.ts';
 import { type Candidate, scriptedPlan } from '../trials/edits.ts';
 import type { Property } from '../../generators/workload.ts';
 import type { RunTrial } from '../trials/candidate.ts';
-import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { FailureId } from '../../report/failure-id.ts';
 
-const failureOf = ({ workload }: Test): FailureSymptom => ({ kind: 'violation', claim: (workload.property as Property).name });
+const failureOf = ({ workload }: Test): FailureId => ({
+  kind: 'violation',
+  claim: (workload.property as Property).name,
+});
 const shortWaits: Waits = { dump: seconds(1), settling: seconds(0.1), reply: seconds(1) };
 /** Limits how long the check may spend on removing commands. `work` is an estimate of CPU seconds (see trials/work.ts). */
 const budget = { work: 90, timeUsed: () => 0 };
@@ -97,7 +100,7 @@ export async function findHang(
  * Runs the shrunk script with growing timeouts, and returns the first one that is long enough to prove a hang. Returns
  * null if the command gets a reply, or if no run proves a hang.
  */
-async function waitForReply(plan: RunPlan, failure: FailureSymptom, runTrial: RunTrial): Promise<Duration | null> {
+async function waitForReply(plan: RunPlan, failure: FailureId, runTrial: RunTrial): Promise<Duration | null> {
   let timeout: Duration = timeouts.min;
   for (let run = 0; run < maxLongRuns && timeout <= timeouts.max; run++) {
     const times = { attemptTimeout: timeout, operationTimeout: nanoseconds(2 * timeout) };

@@ -66,8 +66,12 @@ export class SeedPlaces {
     const own = keepsFaults ? planned : withoutSimulatedFaults(planned);
     const isolated = this.#mayUse('isolated') ? await this.#isolate(own) : null;
     const place = isolated === null ? 'simulated' : 'isolated';
-    const first = await orUsageError(isolated === null ? this.#simulate(planned, run) : this.#runIsolated(isolated, run));
-    const placed = this.#isRefusal(place, first) ? await this.#runElsewhere(place, planned, first, run) : orThrow(first);
+    const first = await orUsageError(
+      isolated === null ? this.#simulate(planned, run) : this.#runIsolated(isolated, run),
+    );
+    const placed = this.#isRefusal(place, first)
+      ? await this.#runElsewhere(place, planned, first, run)
+      : orThrow(first);
     this.#controls.add(placed.result);
     return placed;
   }

@@ -12,7 +12,7 @@ import { decodeText } from '../../core/decode-text.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import { type CurrentFormat, currentFormat } from '../../core/file-format.ts';
 import { withPeriod } from '../../core/format.ts';
-import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { FailureId } from '../../report/failure-id.ts';
 import { listEntries } from '../../run/results/run-folders.ts';
 import { maxScriptBytes, scriptFile } from '../../run/results/stored-plan.ts';
 import { upgradeKnownFailure } from '../../stored/known-failure.ts';
@@ -27,15 +27,15 @@ export interface EntryFile {
   readonly tolerate: boolean;
   readonly tested: readonly Tested[];
   /** The symptoms of the runs before they were shrunk. */
-  readonly symptoms: readonly FailureSymptom[];
+  readonly symptoms: readonly FailureId[];
   /**
    * The script that reproduces the failure. `file` is relative to the entry's folder. The script has its own list of
    * symptoms, because shrinking can change how a failure shows.
    */
-  readonly script?: { readonly file: string; readonly symptoms: readonly FailureSymptom[] } | undefined;
+  readonly script?: { readonly file: string; readonly symptoms: readonly FailureId[] } | undefined;
   /**
    * Set if this known failure may use the symptom names of harness 1.0. The comparison with a new failure then also
-   * tries that failure's old name (`FailureSymptom.alias`).
+   * tries that failure's old name (`FailureId.alias`).
    */
   readonly matchesAliases?: true | undefined;
 }
@@ -48,7 +48,7 @@ export interface Entry extends EntryFile {
 const text = v.pipe(v.string(), v.nonEmpty('expected a text that is not empty'));
 const optional = v.exactOptional(text);
 
-const symptomSchema: v.GenericSchema<unknown, FailureSymptom> = v.variant('kind', [
+const symptomSchema: v.GenericSchema<unknown, FailureId> = v.variant('kind', [
   v.strictObject({
     kind: v.literal('violation'),
     claim: text,

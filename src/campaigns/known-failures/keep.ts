@@ -4,7 +4,7 @@ import { dirname, isAbsolute, join, relative } from 'node:path';
 import { summarizeRun } from '../../../reports/rows/summary.ts';
 import { UsageError, ignoreErrors } from '../../core/errors.ts';
 import { currentFormat } from '../../core/file-format.ts';
-import { areAllAmong, distinctSymptoms, omitAlias } from '../../report/failure-symptom.ts';
+import { areAllAmong, distinctSymptoms, omitAlias } from '../../report/failure-id.ts';
 import { listFailures } from '../../run/facts/failure-identity.ts';
 import { scriptIn } from '../../run/plan/plan.ts';
 import { writeAtomically } from '../../run/results/atomic-write.ts';

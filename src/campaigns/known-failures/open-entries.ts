@@ -6,13 +6,7 @@ import { withPeriod } from '../../core/format.ts';
 import { waitingFor } from '../../core/waits.ts';
 import { findLimitation } from '../../environments/supervisor/limitations.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';
-import {
-  type FailureSymptom,
-  areAllAmong,
-  describeSymptom,
-  exitFindings,
-  isSilentExit,
-} from '../../report/failure-symptom.ts';
+import { type FailureId, areAllAmong, describeSymptom, exitFindings, isSilentExit } from '../../report/failure-id.ts';
 import type { Likeness } from '../../report/known-failures.ts';
 import { identifyPlan } from '../../run/plan/command.ts';
 import type { Test } from '../../run/plan/plan.ts';
@@ -58,7 +52,7 @@ export interface CheckedEntry extends Entry {
  * Returns the known failure that has all of these symptoms. If several match, one without `tolerate` takes precedence,
  * so that the command fails.
  */
-export function findLike(symptoms: readonly FailureSymptom[], entries: readonly CheckedEntry[]): Likeness | undefined {
+export function findLike(symptoms: readonly FailureId[], entries: readonly CheckedEntry[]): Likeness | undefined {
   const matches = entries.filter((entry) =>
     areAllAmong(
       symptoms,
@@ -78,10 +72,7 @@ export function findLike(symptoms: readonly FailureSymptom[], entries: readonly 
   };
 }
 
-function compare(
-  symptoms: readonly FailureSymptom[],
-  entries: readonly CheckedEntry[],
-): ReturnType<Comparison['compare']> {
+function compare(symptoms: readonly FailureId[], entries: readonly CheckedEntry[]): ReturnType<Comparison['compare']> {
   const like = findLike(symptoms, entries);
   if (like !== undefined) return { like };
   const [nearest] = entries

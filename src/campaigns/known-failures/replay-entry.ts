@@ -1,7 +1,7 @@
 /** Replays the script of a known failure, and classifies the result, for example as a regression of a fixed bug. */
 import { Interruption } from '../../core/errors.ts';
 import { configuredPull } from '../../environments/unpacked-images/image-provider.ts';
-import { areAllAmong } from '../../report/failure-symptom.ts';
+import { areAllAmong } from '../../report/failure-id.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 import { isFailing } from '../seed-result.ts';
 import { SeedWorker } from '../seeds/seed-worker.ts';

@@ -6,7 +6,7 @@ import { traitsOf } from '../../core/environment-traits.ts';
 import { messageOf } from '../../core/errors.ts';
 import { waitingFor } from '../../core/waits.ts';
 import { configuredPull } from '../../environments/unpacked-images/image-provider.ts';
-import { describeSymptom } from '../../report/failure-symptom.ts';
+import { describeSymptom } from '../../report/failure-id.ts';
 import type { Likeness } from '../../report/known-failures.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 import { identifyRun } from '../../../reports/rows/summary.ts';

@@ -16,7 +16,7 @@ import { reopenEnvironment } from '../reopen-environment.ts';
 import { type SavedRun, resolveSaved } from '../saved-runs/saved-run.ts';
 import type { Trial } from '../trial.ts';
 import { findRace } from '../trials/race-script.ts';
-import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { FailureId } from '../../report/failure-id.ts';
 import { findFailure } from '../../run/facts/failure-identity.ts';
 
 export interface ReplayedRun {
@@ -30,7 +30,7 @@ export interface ReplayedRun {
 /** The output of `--json`. */
 export interface ReplaySummary {
   /** The failure of the original run. Null if it did not fail. */
-  readonly failure: FailureSymptom | null;
+  readonly failure: FailureId | null;
   readonly requested: number;
   readonly recurred: number;
   readonly runs: readonly ReplayedRun[];
@@ -42,7 +42,7 @@ export type RealReplayEvent =
   | {
       readonly type: 'planned';
       readonly schedule: RecordedSchedule;
-      readonly failure: FailureSymptom | null;
+      readonly failure: FailureId | null;
       /**
        * True if the replay runs the original seed again. False if it injects the recorded faults at their recorded
        * times.
@@ -50,7 +50,12 @@ export type RealReplayEvent =
       readonly repeatsSeed: boolean;
     }
   /** `number` counts from 1. */
-  | { readonly type: 'replayed'; readonly number: number; readonly run: ReplayedRun; readonly failure: FailureSymptom | null };
+  | {
+      readonly type: 'replayed';
+      readonly number: number;
+      readonly run: ReplayedRun;
+      readonly failure: FailureId | null;
+    };
 
 export interface RealReplay {
   readonly kind: 'real';
@@ -59,7 +64,7 @@ export interface RealReplay {
   readonly shown: Pick<FinishedRun, 'report' | 'folder'> | null;
 }
 
-function planFaults(saved: SavedRun, failure: FailureSymptom | null, observer: Observer<RealReplayEvent>): RunPlan {
+function planFaults(saved: SavedRun, failure: FailureId | null, observer: Observer<RealReplayEvent>): RunPlan {
   const schedule = readFaultSchedule(saved);
   // A workload such as `commands` triggers each fault itself, between its commands. The recorded fault times would not
   // line up with the commands of a new run. So run the same seed again, which picks the same faults.
@@ -77,7 +82,10 @@ export async function replayRealScript(
   const { plan } = resolveSaved(saved);
   const race = findRace(plan);
   const limit = pluralize(race?.runs ?? countNeededPasses(plan), 'time');
-  note(observer, `Replaying the ${race ? 'race' : 'script'} on real nodes (${plan.environment}) until it fails, at most ${limit}.`);
+  note(
+    observer,
+    `Replaying the ${race ? 'race' : 'script'} on real nodes (${plan.environment}) until it fails, at most ${limit}.`,
+  );
   const { shown, account } = await repeatRealScript({ ...saved, plan }, options, observer, signal);
   await observer.writeReports(shown, 'result');
   if (account !== undefined) note(observer, account);
@@ -139,7 +147,7 @@ export async function replayOnRealNodes(
 export function summarizeReplay(
   runs: readonly ReplayedRun[],
   requested: number,
-  failure: FailureSymptom | null,
+  failure: FailureId | null,
 ): ReplaySummary {
   const countExits = (code: number): number => runs.filter(({ outcome }) => outcome.exitCode === code).length;
   const failed = countExits(1);

@@ -27,7 +27,7 @@ import { readRecording } from '../../run/results/read-run.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { programName } from '../installation.ts';
 import { userSettings } from '../request.ts';
-import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { FailureId } from '../../report/failure-id.ts';
 
 /** A saved run. Its plan is updated to point to the current location of the configuration file. */
 export interface SavedRun extends StoredPlan {
@@ -53,7 +53,7 @@ export interface SavedRun extends StoredPlan {
 
 export interface FailedRun extends SavedRun {
   readonly report: RunReport;
-  readonly failure: FailureSymptom;
+  readonly failure: FailureId;
 }
 
 /** Opens the run at `given`, or the latest run. Throws a UsageError if it cannot be run again. */

@@ -8,7 +8,7 @@ import {
   summarizeRun,
   withKnownRow,
 } from '../../../reports/rows/summary.ts';
-import { distinctSymptoms } from '../../report/failure-symptom.ts';
+import { distinctSymptoms } from '../../report/failure-id.ts';
 import { hasNewFailure } from '../../report/known-failures.ts';
 import type { BatchReport } from './batch.ts';
 import type { SeedTotals } from './seed-totals.ts';

@@ -183,8 +183,13 @@ export function toTotals({ properties, ...result }: SeedResult): SeedTotals {
     inputs,
     coverage: Object.fromEntries(coverage.map(({ name, met }) => [name, met])),
     undecidable,
-    unexplained: isUnexplained ? [{ kind, identity: result.identity, reason: reason ?? '', seeds: 1, first: seed }] : [],
-    doubts: (conclusive && !isUnexplained) || reason === undefined ? [] : [{ reason, cause: result.cause, seeds: 1, first: seed }],
+    unexplained: isUnexplained
+      ? [{ kind, identity: result.identity, reason: reason ?? '', seeds: 1, first: seed }]
+      : [],
+    doubts:
+      (conclusive && !isUnexplained) || reason === undefined
+        ? []
+        : [{ reason, cause: result.cause, seeds: 1, first: seed }],
     excuses: isFailing(result) ? [] : result.excuses?.map((excuse) => ({ excuse, seeds: 1, first: seed })),
     checks: isFailing(result) ? [] : result.checks?.map((account) => ({ account, seeds: 1, first: seed })),
     ...(like !== undefined &&

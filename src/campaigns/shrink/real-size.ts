@@ -5,7 +5,7 @@ import { mainPhaseStart, marksOf } from '../../run/history/marks.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunSize } from '../../report/shrinkage.ts';
 import { findEventTime } from '../trials/failure.ts';
-import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { FailureId } from '../../report/failure-id.ts';
 
 export interface CheckedRun {
   readonly report: RunReport;
@@ -13,7 +13,7 @@ export interface CheckedRun {
 }
 
 /** Returns when the failure first showed, in nanoseconds since the start of the main phase. Infinity if unknown. */
-export function findFailureTime({ report, history }: CheckedRun, failure: FailureSymptom): number {
+export function findFailureTime({ report, history }: CheckedRun, failure: FailureId): number {
   const times =
     failure.kind === 'violation'
       ? report.incidents.filter(({ models }) => models.includes(failure.claim)).map(({ window }) => window.to)

@@ -16,11 +16,11 @@ import type { SeedPool } from '../seeds/seed-pool.ts';
 import type { SessionSettings, ShrinkSession } from './shrink-session.ts';
 import type { RunSettings } from '../../run/settings.ts';
 import { type Trial, runTrial } from '../trial.ts';
-import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { FailureId } from '../../report/failure-id.ts';
 
 export interface ShrinkSettings extends SessionSettings {
   readonly plan: RunPlan;
-  readonly failure: FailureSymptom;
+  readonly failure: FailureId;
   /** The name of the original run in the results folder. */
   readonly from: string | null;
   /** The report of the original run, if it has one. */

@@ -7,7 +7,7 @@ import { type Candidate, scriptedPlan } from '../trials/edits.ts';
 import { alignTo } from '../trials/election-alignment.ts';
 import { isLoop, isStall } from '../trials/failure.ts';
 import type { FailedTrial, RunTrial, TrialRequest, TrialResult } from '../trials/candidate.ts';
-import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { FailureId } from '../../report/failure-id.ts';
 
 /** Shrinking stops when it has used up its work or its time. */
 export interface Budget {
@@ -101,7 +101,7 @@ export function withoutRepeats(runners: readonly RunTrial[]): readonly RunTrial[
 /** The settings that are shared by all candidates of a search. */
 export interface Problem {
   readonly plan: RunPlan;
-  readonly failure: FailureSymptom;
+  readonly failure: FailureId;
   /** The anomaly of the original run before any shrinking, such as `stale read`. */
   readonly anomaly?: string | undefined;
   /** The system's longest timeout in nanoseconds, or an estimate. */

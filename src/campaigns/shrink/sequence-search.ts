@@ -17,13 +17,13 @@ import { commands, keepLastCommands, laterDumps, listUnrelatedCommands, simplify
 import { removeChunks, removeEach, tryEach } from './delta-debugging.ts';
 import { faults } from './passes.ts';
 import { type Budget, Search, Trials, candidatePlan, withoutRepeats } from './search.ts';
-import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { FailureId } from '../../report/failure-id.ts';
 
 export interface SequenceProblem {
   /** The plan that all trials share. Each trial replaces its nodes and its script. */
   readonly plan: RunPlan;
   readonly original: Candidate;
-  readonly failure: FailureSymptom;
+  readonly failure: FailureId;
   /** The object, such as a Redis key, whose data differed between two dumps of the store. */
   readonly object: string | undefined;
   /** The command during which the store failed, if there is one. */

@@ -32,7 +32,7 @@ import type { ShrinkSession } from './shrink-session.ts';
 import { readRace } from '../trials/race-script.ts';
 import { repeat, untilRecurred } from '../trials/repeats.ts';
 import type { Trial } from '../trial.ts';
-import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { FailureId } from '../../report/failure-id.ts';
 
 type Settings = ShrinkSettings & { readonly recorded: NonNullable<ShrinkSettings['recorded']> };
 
@@ -273,7 +273,7 @@ class CommandShrinker {
  * Returns the command at which the store failed. For a violation, this is the last command before it. For a crash, it is
  * the command that got no reply.
  */
-function findLastCommand({ report, history }: Settings['recorded'], failure: FailureSymptom): Json | undefined {
+function findLastCommand({ report, history }: Settings['recorded'], failure: FailureId): Json | undefined {
   const until = findFailureEnd(report, failure);
   const last = operationsIn(history).findLast(({ f, type, invokedAt }) =>
     until === Infinity ? type === 'info' && f === runCommand : invokedAt < until,

@@ -25,7 +25,7 @@ import { describeScript } from './saved-result.ts';
 import { type ShrinkResult, giveUp } from './shrink-result.ts';
 import { shrinkRun } from './shrink-run.ts';
 import { runTrial } from '../trial.ts';
-import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { FailureId } from '../../report/failure-id.ts';
 import { findFailure } from '../../run/facts/failure-identity.ts';
 
 /**
@@ -34,7 +34,7 @@ import { findFailure } from '../../run/facts/failure-identity.ts';
  */
 export async function shrinkSavedRun(
   saved: SavedRun,
-  known: FailureSymptom | null,
+  known: FailureId | null,
   { for: timeLimit, jobs = availableParallelism(), pull }: ShrinkOptions,
   observer: Observer,
   signal: AbortSignal,

@@ -34,11 +34,11 @@ import type { FailedTrial, TrialRequest } from '../trials/candidate.ts';
 import { withBriefWait, withFullWait } from './brief-waits.ts';
 import type { SearchTools } from './shrink-session.ts';
 import { shrinkingOf } from './load-shrinking.ts';
-import { type FailureSymptom, matches } from '../../report/failure-symptom.ts';
+import { type FailureId, matches } from '../../report/failure-id.ts';
 
 export interface SimulationOptions extends SearchTools {
   readonly test: Test;
-  readonly failure: FailureSymptom;
+  readonly failure: FailureId;
   /** The name of the run in the results folder. */
   readonly from: string | null;
   /**
@@ -113,7 +113,7 @@ export async function shrinkSimulation(options: SimulationOptions): Promise<RunP
  */
 async function shrinkLoss(
   options: SimulationOptions,
-  { changesData: _, ...anyHarm }: FailureSymptom & { readonly kind: 'violation' },
+  { changesData: _, ...anyHarm }: FailureId & { readonly kind: 'violation' },
 ): Promise<RunPlan | null> {
   const { budget } = options;
   const timeUsed = (): number => budget.timeUsed() / limits.reduce;
@@ -129,8 +129,8 @@ const shrinkPlan = async (options: SimulationOptions): Promise<RunPlan | null> =
 /** Returns the smallest run that matches `sought`, and that run's own failure. */
 async function reducePlan(
   options: SimulationOptions,
-  sought: FailureSymptom,
-): Promise<{ readonly plan: RunPlan; readonly found: FailureSymptom } | null> {
+  sought: FailureId,
+): Promise<{ readonly plan: RunPlan; readonly found: FailureId } | null> {
   const { test, runners, budget, onProgress, onStage } = options;
   const { plan } = test;
   const { keepsCluster: isStore } = kindOf(test.system).shrinking;
@@ -193,12 +193,12 @@ const anomalyOf = ({ found }: FailedTrial): string | undefined =>
  * rule too. Require this only if the replay shows the same rule: some rules are detected by polling the nodes, which a
  * script does not do.
  */
-function withRule(sought: FailureSymptom, ...runs: readonly (FailureSymptom | undefined)[]): FailureSymptom {
+function withRule(sought: FailureId, ...runs: readonly (FailureId | undefined)[]): FailureId {
   const [rule, replayed] = runs.map((one) => (one?.kind === 'case' ? undefined : one?.rule));
   return sought.kind !== 'case' && rule !== undefined && rule === replayed ? { ...sought, rule } : sought;
 }
 
-function describeProblem(test: Test, failure: FailureSymptom, original: FailedTrial) {
+function describeProblem(test: Test, failure: FailureId, original: FailedTrial) {
   const { plan } = test;
   const { shrinking } = kindOf(test.system);
   const readyAt = shrinking.keepsCluster ? original.script.actions[0]?.at : undefined;
@@ -395,11 +395,7 @@ const keepsCluster =
 type Known = Pick<Shrinkage, 'from' | 'before' | 'isComplete'> & Pick<SimulationOptions, 'failure'>;
 
 /** Drops the recorded random draws that the failure does not need, and returns the final plan. */
-async function toPlan(
-  { problem, best, tried, result }: Search,
-  known: Known,
-  areNeeded: boolean,
-): Promise<RunPlan> {
+async function toPlan({ problem, best, tried, result }: Search, known: Known, areNeeded: boolean): Promise<RunPlan> {
   const { plan, failure, trials } = problem;
   const end = result.visibleAt ?? best.script.end.at;
   const lean = [

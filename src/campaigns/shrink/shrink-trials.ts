@@ -90,7 +90,10 @@ export class ScheduleTrials implements Disposable {
     // Turn off --stop-early, so that every trial injects all of its faults.
     const plan = { ...withSchedule(saved.plan, schedule, scheduleFile(saved)), stopsEarly: undefined };
     try {
-      const finished = await rerun({ saved, chosen, plan, resultsFolder: this.#scratch.path, observer, expects: saved.failure }, this.#signal);
+      const finished = await rerun(
+        { saved, chosen, plan, resultsFolder: this.#scratch.path, observer, expects: saved.failure },
+        this.#signal,
+      );
       if (finished.saveError !== null) throw new MachineError(finished.saveError);
       for (const warning of finished.warnings) note(observer, `Warning: ${warning}`);
       return finished;

@@ -3,7 +3,7 @@
  * call or message.
  */
 import type { Reaction } from '../../core/observed/fault-effects.ts';
-import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { FailureId } from '../../report/failure-id.ts';
 import { type Excuse, type FailOn, failOnChoices, listFailOn, noticeKinds } from '../../report/notices.ts';
 import { wasCrashedCase } from '../../stored/symptom-aliases.ts';
 import { toDiskSymptom } from '../cases/case-symptom.ts';
@@ -63,7 +63,7 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
   };
 }
 
-function toSymptom(one: CaseResult): FailureSymptom {
+function toSymptom(one: CaseResult): FailureId {
   if (!isMessageResult(one)) return toDiskSymptom(one.outcome, one);
   const { from, to, request, reply } = one.message;
   const site = `${from && `${from} to ${to}: `}${reply === undefined ? '' : `${reply} reply to `}${request}`;

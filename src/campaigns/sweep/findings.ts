@@ -3,7 +3,7 @@
  * at one place (see `identifyFinding`).
  */
 import { join } from 'node:path';
-import { distinctSymptoms } from '../../report/failure-symptom.ts';
+import { distinctSymptoms } from '../../report/failure-id.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { RunFolder } from '../../run/results/run-folders.ts';
 import { writeFailureFile } from '../failure-file.ts';

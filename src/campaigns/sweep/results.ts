@@ -5,7 +5,7 @@
 import type { CallProblem, CallSite } from '../../core/observed/disk-calls.ts';
 import { groupBy } from '../../core/group-by.ts';
 import type { MessageSite } from '../../core/observed/messages.ts';
-import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { FailureId } from '../../report/failure-id.ts';
 import type { Likeness } from '../../report/known-failures.ts';
 import { type Excuse, type NetworkFailOn, listFailOn } from '../../report/notices.ts';
 import type { RunOutcome } from '../../report/run-report.ts';
@@ -67,7 +67,7 @@ interface CommonResult {
    * The data for matching the case against known failures: the symptoms of its run, and then one that names its fault,
    * site and outcome. Set only if the case may show a bug.
    */
-  readonly symptoms?: readonly FailureSymptom[];
+  readonly symptoms?: readonly FailureId[];
   /**
    * A key that is equal for cases with the same failure. For a failed run, it comes from `toGroupKey`. If a node
    * crashed on an assertion without failing the run, it is the assertion's id.

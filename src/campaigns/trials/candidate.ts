@@ -22,13 +22,13 @@ import { findEventTime, isEvent, isStall } from './failure.ts';
 import { measureWork } from './work.ts';
 import { runTrial, unsavedLimits } from '../trial.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { FailureId } from '../../report/failure-id.ts';
 
 /** Plain data, so that it can be sent to a worker thread. */
 export interface TrialRequest {
   /** A plan with a script, or with a seed. */
   readonly plan: RunPlan;
-  readonly failure: FailureSymptom;
+  readonly failure: FailureId;
   /** Set if the trial aligns the script's times and nodes with the elections of the run. */
   readonly alignment?: Alignment | undefined;
   /** The trial is aborted if it exceeds this number of steps per virtual second. */
@@ -72,7 +72,7 @@ export interface FailedTrial {
   /** The scenarios of `--fault-pattern failovers`. Empty for any other pattern, and for a script. */
   readonly scenarios: readonly PlayedScenario[];
   /** The run's own identity for the failure. */
-  readonly found: FailureSymptom;
+  readonly found: FailureId;
   /** For the workload `commands`, the object (such as a key or a table) that differed between two dumps of the data. */
   readonly object?: string | undefined;
 }
@@ -192,7 +192,7 @@ function describeRecording(
  * Returns the time at which a violation became visible, so that later steps can be cut from the script. Returns
  * Infinity for other failures, because a crash may be noticed late.
  */
-export const findFailureEnd = (report: RunReport, failure: FailureSymptom): number =>
+export const findFailureEnd = (report: RunReport, failure: FailureId): number =>
   (failure.kind === 'violation' ? findEvidence(report, failure).at : null) ?? Infinity;
 
 /** Returns the time of the last change of faults or phases before the stall was reported. */
@@ -210,7 +210,7 @@ function roleOf(operation: Operation, { updates = [] }: Workload): CallRole {
 /** Returns the earliest counterexample or crash, and the time at which the failure became visible. */
 function findEvidence(
   { models, findings }: RunReport,
-  failure: FailureSymptom,
+  failure: FailureId,
 ): { readonly operations: readonly Operation[]; readonly at: number | null } {
   if (isEvent(failure)) return { operations: [], at: findEventTime({ findings }, failure) };
   const violated = models.find(({ model }) => failure.kind === 'violation' && model === failure.claim);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type Verdicts, describeFailure, showsFailure } from './failure.ts';
-import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { FailureId } from '../../report/failure-id.ts';
 import { findFailure } from '../../run/facts/failure-identity.ts';
 
 const violating = (model: string, judged = true): Verdicts => ({
@@ -34,12 +34,12 @@ test.each([
   ['another exit code', finding('exit', 'exited with code 1'), finding('exit', 'exited with code 2'), false],
   ['an exit for a crash', crash('x'), finding('exit', 'x'), false],
 ])('%s', (_name, original, other, isSame) => {
-  expect(showsFailure(other, findFailure(original) as FailureSymptom)).toBe(isSame);
+  expect(showsFailure(other, findFailure(original) as FailureId)).toBe(isSame);
 });
 
 test('names each kind of failure', () => {
   const reports = [violating('linearizable'), finding('divergence'), crash('x (a.ts:1:2)'), finding('exit')];
-  expect(reports.map((report) => describeFailure(findFailure(report) as FailureSymptom))).toEqual([
+  expect(reports.map((report) => describeFailure(findFailure(report) as FailureId))).toEqual([
     'a violation of linearizability',
     'diverged replicas',
     'a crash at a.ts:1:2',

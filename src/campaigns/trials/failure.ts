@@ -5,22 +5,22 @@ import { modelNoun } from '../../report/labels.ts';
 import { listFailingEvents } from '../../report/notices.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { identifyFinding } from '../../run/facts/failure-identity.ts';
-import { type FailureSymptom, describeSymptom, matches } from '../../report/failure-symptom.ts';
+import { type FailureId, describeSymptom, matches } from '../../report/failure-id.ts';
 
-const isFinding = (failure: FailureSymptom, ...kinds: readonly string[]): boolean =>
+const isFinding = (failure: FailureId, ...kinds: readonly string[]): boolean =>
   failure.kind === 'finding' && kinds.includes(failure.finding);
 
-export const isStall = (failure: FailureSymptom): boolean => isFinding(failure, 'liveness');
+export const isStall = (failure: FailureId): boolean => isFinding(failure, 'liveness');
 
 /** Whether the failure is a message storm, or an endless loop or allocation. */
-export const isLoop = (failure: FailureSymptom): boolean => isFinding(failure, 'storm', 'runaway');
+export const isLoop = (failure: FailureId): boolean => isFinding(failure, 'storm', 'runaway');
 
 /** Whether the failure is an event at one moment, such as a crash. The other findings come from checks with a deadline. */
-export const isEvent = (failure: FailureSymptom): boolean =>
+export const isEvent = (failure: FailureId): boolean =>
   failure.kind === 'finding' && !isFinding(failure, 'liveness', 'divergence', 'unsettled', 'availability');
 
 /** Returns a noun phrase, such as `a violation of linearizability`. */
-export function describeFailure(failure: FailureSymptom): string {
+export function describeFailure(failure: FailureId): string {
   if (failure.kind === 'violation') return `a violation of ${modelNoun(failure.claim)}`;
   if (failure.kind === 'case') return describeSymptom(failure);
   const noun = findingNouns.get(failure.finding) ?? 'a crash';
@@ -28,7 +28,7 @@ export function describeFailure(failure: FailureSymptom): string {
 }
 
 /** Returns the time of the first finding that is this failure, or Infinity if the report has none. */
-export const findEventTime = ({ findings }: Pick<RunReport, 'findings'>, failure: FailureSymptom): number =>
+export const findEventTime = ({ findings }: Pick<RunReport, 'findings'>, failure: FailureId): number =>
   Math.min(...findings.filter((one) => matches(identifyFinding(one), failure, 'kind')).map(({ at }) => at));
 
 /**
@@ -36,7 +36,7 @@ export const findEventTime = ({ findings }: Pick<RunReport, 'findings'>, failure
  * @throws UsageError if the run missed an availability target below 100%. Shrinking removes calls, which changes the
  * fraction that succeeds.
  */
-export function requireShrinkable(failure: FailureSymptom, { availability = 1 }: Pick<RunPlan, 'availability'>): void {
+export function requireShrinkable(failure: FailureId, { availability = 1 }: Pick<RunPlan, 'availability'>): void {
   if (isFinding(failure, 'availability') && availability < 1)
     throw new UsageError(
       `A run that misses --availability ${availability} cannot be shrunk, because removing calls changes the fraction that succeeds. To see why a call fails, use --availability total.`,

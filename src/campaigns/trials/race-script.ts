@@ -15,7 +15,10 @@ import { countRunsToRuleOut } from './repeats.ts';
 const maxRepetitions = 5_000;
 
 /** Returns the run's script if it has failed in a race without a fault, and otherwise undefined. */
-export function readRace(plan: RunPlan, { report, history }: Pick<FinishedRun, 'report' | 'history'>): Script | undefined {
+export function readRace(
+  plan: RunPlan,
+  { report, history }: Pick<FinishedRun, 'report' | 'history'>,
+): Script | undefined {
   if (report.commandTally?.isRace !== true) return undefined;
   const script = readSequence(history, plan, Infinity);
   const calls = script.actions.filter((action) => action.type === 'call');
@@ -24,10 +27,14 @@ export function readRace(plan: RunPlan, { report, history }: Pick<FinishedRun, '
   const needed = countRunsToRuleOut({ runs, failures }, maxRepetitions);
   const at = instant(0);
   // The first dump waits until the store has started.
-  const actions = [calls.find(({ f }) => f === readDump), calls.findLast(({ f }) => f === runCommand)].flatMap((call) => {
-    const value = call?.value;
-    return call ? { ...call, at, ...(isRaceCommand(value) && { value: { ...value, runs: Math.max(value.runs, needed) } }) } : [];
-  });
+  const actions = [calls.find(({ f }) => f === readDump), calls.findLast(({ f }) => f === runCommand)].flatMap(
+    (call) => {
+      const value = call?.value;
+      return call
+        ? { ...call, at, ...(isRaceCommand(value) && { value: { ...value, runs: Math.max(value.runs, needed) } }) }
+        : [];
+    },
+  );
   return { ...script, actions, end: { at }, failed: true, failedWith: listTiming(plan) };
 }
 

@@ -5,7 +5,7 @@
  */
 import { formatCount, pluralize } from '../../core/format.ts';
 import { seconds } from '../../core/time.ts';
-import { type FailureSymptom, distinctSymptoms } from '../../report/failure-symptom.ts';
+import { type FailureId, distinctSymptoms } from '../../report/failure-id.ts';
 import type { Catalogue } from '../../run/plan/catalogue.ts';
 import { resolveToRun } from '../../run/plan/expand.ts';
 import { type RunPlan, paceIn, scriptIn } from '../../run/plan/plan.ts';
@@ -34,7 +34,7 @@ const budgets = {
  * Returns the recipe of a failed run: the scenarios of `--fault-pattern failovers` that had started before the failure
  * showed. If there are none, as in the run of a script, returns that script's recipe, if any.
  */
-export function toRecipe(plan: RunPlan, failure: FailureSymptom, { scenarios, visibleAt }: FailedTrial): Recipe | undefined {
+export function toRecipe(plan: RunPlan, failure: FailureId, { scenarios, visibleAt }: FailedTrial): Recipe | undefined {
   const { nemeses, concurrency, timeLimit, liveness } = plan;
   const played = scenarios.filter(({ startedAt }) => startedAt <= (visibleAt ?? Infinity));
   if (played.length === 0) return scriptIn(plan)?.recipe;
@@ -42,7 +42,7 @@ export function toRecipe(plan: RunPlan, failure: FailureSymptom, { scenarios, vi
 }
 
 /** Returns the fields of an identity by which the failure of another seed is compared with it. */
-function toKind(failure: FailureSymptom): Recipe['failure'] {
+function toKind(failure: FailureId): Recipe['failure'] {
   if (failure.kind === 'violation') return { kind: failure.kind, claim: failure.claim };
   invariant(failure.kind === 'finding', () => 'a case of a sweep has no recipe');
   return { kind: failure.kind, finding: failure.finding, ...(failure.error !== undefined && { error: failure.error }) };
@@ -62,12 +62,18 @@ export const createSeedPlayer =
     const pattern = { kind: 'failovers', pace: paceIn(plan) ?? seconds(1), scenarios: recipe.scenarios } as const;
     const drawn = { ...plan, ...recipe.plan, pattern, seed, shrunk: undefined };
     const test = resolveToRun(drawn, { ...environment, reason: '' }, catalogue);
-    const attempt = signal.aborted ? null : await recordAttempt(test, { ...settings, expects: recipe.failure, depth: 'kind' }, script);
+    const attempt = signal.aborted
+      ? null
+      : await recordAttempt(test, { ...settings, expects: recipe.failure, depth: 'kind' }, script);
     if (attempt === null || signal.aborted) return null;
     const kinds = new Set(attempt.report.faults.flatMap(({ kind, proof }) => (proof.held ? kind : [])));
     const hasAllFaults = faultsIn(script).every(({ fault }) => kinds.has(fault.kind));
     const isEmpty = attempt.verdict === 'passed' && (!hasAllFaults || attempt.report.counts.ok === 0);
-    return { ...attempt, ...(isEmpty && { verdict: 'undecided' }), work: measureWork(test.system.kind, attempt.report) };
+    return {
+      ...attempt,
+      ...(isEmpty && { verdict: 'undecided' }),
+      work: measureWork(test.system.kind, attempt.report),
+    };
   };
 
 /** Returns a function that plays the next seed, or returns null once the budget has ended. */
@@ -86,12 +92,12 @@ export interface MeasuredRecipe {
    * The symptoms of the seeds that failed. One bug may show as a stale read in one seed, and as a lost write in
    * another.
    */
-  readonly symptoms: readonly FailureSymptom[];
+  readonly symptoms: readonly FailureId[];
 }
 
 /** Measures how often the scenarios fail. A seed with another failure, or without a verdict, does not count. */
 export async function measureRate(recipe: Recipe, play: PlaySeed): Promise<MeasuredRecipe> {
-  const symptoms: FailureSymptom[] = [];
+  const symptoms: FailureId[] = [];
   const next = withinBudget(recipe, play, budgets.measure);
   const playAndCollect = async (index: number): Promise<PlayedSeed | null> => {
     const played = await next(index);

@@ -28,7 +28,7 @@ import { openPlacedRun } from '../../frontend/placement.ts';
 import { showSeed } from '../../frontend/run-reports.ts';
 import { showEvents } from '../../frontend/show-events.ts';
 import { type Terminal, interruptible } from '../../frontend/terminal.ts';
-import { describeSymptom, isSilentExit } from '../../report/failure-symptom.ts';
+import { describeSymptom, isSilentExit } from '../../report/failure-id.ts';
 import { scriptIn } from '../../run/plan/plan.ts';
 import type { Recipe } from '../../run/plan/script.ts';
 import { readString } from '../flag-values.ts';

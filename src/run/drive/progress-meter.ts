@@ -60,7 +60,8 @@ export class ProgressMeter {
     if (suspicion !== undefined) return { text: suspicion.text };
     if (!loadOf(test).checksRecovery || call === undefined || phase === 'end') return undefined;
     const waited = now - Math.max(this.#lastCompletion, this.#lastFault) - minPendingTime;
-    if (object !== undefined) return waited < 0 ? undefined : { text: `a difference in ${nameDifference(object)}`, object };
+    if (object !== undefined)
+      return waited < 0 ? undefined : { text: `a difference in ${nameDifference(object)}`, object };
     const settling = call.f === readDump ? (call.value as DumpRequest).settlesFor : 0;
     return waited < settling ? undefined : { text: 'a call without a reply' };
   }

@@ -12,7 +12,7 @@ import { type Mark, type MarkOf, markEvent } from '../history/marks.ts';
 import { hasUnexcusedFinding, hasViolatedProperty } from '../judge/judge-run.ts';
 import type { ScriptRecorder } from '../script/recorder.ts';
 import type { Position } from '../plan/script.ts';
-import { exitFindings } from '../../report/failure-symptom.ts';
+import { exitFindings } from '../../report/failure-id.ts';
 import type { Cut } from './cut.ts';
 import type { Director } from './director.ts';
 import { EventRecorder } from './event-recorder.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { areAllAmong, describeSymptom, isSilentExit } from '../../report/failure-symptom.ts';
+import { areAllAmong, describeSymptom, isSilentExit } from '../../report/failure-id.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { listSymptoms } from './failure-identity.ts';
 

@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import type { NodeExit } from '../../core/observed/exits.ts';
 import { splitPosition } from '../../core/observed/stack-trace.ts';
-import { type FailureSymptom, exitFindings, keyOf } from '../../report/failure-symptom.ts';
+import { type FailureId, exitFindings, keyOf } from '../../report/failure-id.ts';
 import type { Incident } from '../../report/incident.ts';
 import type { FindingReport, ModelReport, RunReport } from '../../report/run-report.ts';
 import { readQuotedExit } from '../../environments/quoted-exit.ts';
@@ -37,7 +37,7 @@ function readError({ kind, text, exit }: FindingReport): Partial<NodeExit> {
   return { ...(errorFindings.includes(kind) && { message: summary }), ...(position !== null && { position }) };
 }
 
-export function identifyFinding(found: FindingReport): FailureSymptom {
+export function identifyFinding(found: FindingReport): FailureId {
   const { kind: finding, node, text, assertion } = found;
   if (assertion !== undefined) return { kind: 'finding', finding, message: assertion.id, error: assertion.id };
   const exit = readError(found);
@@ -60,10 +60,12 @@ export function identifyFinding(found: FindingReport): FailureSymptom {
 }
 
 /** Returns the identities of the violations, strongest claim and worst incident first, and then those of the findings. */
-export function listFailures(report: Failures): readonly FailureSymptom[] {
+export function listFailures(report: Failures): readonly FailureId[] {
   const { models, findings, incidents } = report;
   const ids = [
-    ...models.filter(({ judged, valid }) => judged && valid === false).flatMap((one) => identifyViolations(one, report)),
+    ...models
+      .filter(({ judged, valid }) => judged && valid === false)
+      .flatMap((one) => identifyViolations(one, report)),
     ...findings
       .toSorted((one, other) => one.at - other.at)
       .map((one) => Object.assign(identifyFinding(one), findRule(incidents[0]))),
@@ -77,7 +79,7 @@ const otherWarnings = new Set(['dead-thread', 'exit-after-stall']);
 const findRule = ({ warning }: Partial<Incident> = {}): { readonly rule?: string } =>
   warning === undefined || otherWarnings.has(warning.kind) ? {} : { rule: warning.kind };
 
-function identifyViolations(model: ModelReport, report: Failures): readonly FailureSymptom[] {
+function identifyViolations(model: ModelReport, report: Failures): readonly FailureId[] {
   const incidents = report.incidents.filter((one) => one.promised && one.models.includes(model.model));
   const shared = {
     kind: 'violation',
@@ -86,7 +88,7 @@ function identifyViolations(model: ModelReport, report: Failures): readonly Fail
     ...(report.commandTally && { subjects: listSubjects(model, incidents[0]) }),
   } as const;
   const ids = incidents.flatMap((incident) =>
-    [incident.anomaly, ...(incident.otherAnomalies ?? [])].map((anomaly): FailureSymptom => ({
+    [incident.anomaly, ...(incident.otherAnomalies ?? [])].map((anomaly): FailureId => ({
       ...shared,
       ...(changesData(anomaly) && { changesData: true }),
       ...(isUnfoundedRead(anomaly) && { isUnfounded: true }),
@@ -109,7 +111,7 @@ function listSubjects({ refutation }: ModelReport, incident: Incident | undefine
  * Returns the failure that shrinking or a replay looks for, or null if the run did not fail. It has no rule, because some
  * rules are detected by polling the nodes, which not every run does.
  */
-export function findFailure(report: Failures): FailureSymptom | null {
+export function findFailure(report: Failures): FailureId | null {
   const [main] = listFailures(report);
   if (main === undefined || main.kind === 'case') return null;
   const { rule: _, ...failure } = main;
@@ -120,7 +122,7 @@ export function findFailure(report: Failures): FailureSymptom | null {
  * Returns the key by which a command groups its runs: the main failure, and the error of a node that did not start again.
  * Every such error makes the node stop serving, so the violation alone would not tell them apart.
  */
-export function toGroupKey([main, ...others]: readonly FailureSymptom[]): string {
+export function toGroupKey([main, ...others]: readonly FailureId[]): string {
   const startError = others.find((one) => one.kind === 'finding' && one.finding === 'no-restart');
   return [main ?? [], startError ?? []]
     .flat()

@@ -1,7 +1,7 @@
 /** Groups the findings of a run. */
 import type { FindingReport } from '../../report/run-report.ts';
 import { identifyFinding } from './failure-identity.ts';
-import { type FailureSymptom, matches } from '../../report/failure-symptom.ts';
+import { type FailureId, matches } from '../../report/failure-id.ts';
 
 /** The repeats of one finding, sorted by time. */
 export type Repeats = readonly [FindingReport, ...FindingReport[]];
@@ -12,10 +12,12 @@ export const isDurabilityKind = (kind: string): kind is 'no-restart' | 'unreadab
 
 /** Groups the repeats of each crash, so that it is reported once. */
 export function groupFindings(findings: readonly FindingReport[]): readonly Repeats[] {
-  const groups: { readonly identity: FailureSymptom; readonly repeats: [FindingReport, ...FindingReport[]] }[] = [];
+  const groups: { readonly identity: FailureId; readonly repeats: [FindingReport, ...FindingReport[]] }[] = [];
   for (const finding of findings.toSorted((one, other) => one.at - other.at)) {
     const identity = identifyFinding(finding);
-    const group = groups.find((known) => known.repeats[0].kind === finding.kind && matches(identity, known.identity, 'kind'));
+    const group = groups.find(
+      (known) => known.repeats[0].kind === finding.kind && matches(identity, known.identity, 'kind'),
+    );
     if (group === undefined) groups.push({ identity, repeats: [finding] });
     else group.repeats.push(finding);
   }

@@ -13,13 +13,13 @@
  * cannot.
  */
 import { ofKind } from '../../core/observed/observations.ts';
-import type { FailureSymptom } from '../../report/failure-symptom.ts';
+import type { FailureId } from '../../report/failure-id.ts';
 import type { RunOutcome, RunReport } from '../../report/run-report.ts';
 
 export type Evidence = 'passed' | 'too-little' | 'unexplained' | 'failed';
 
 export interface Judged extends Pick<RunOutcome, 'kind'> {
-  readonly symptoms?: readonly FailureSymptom[] | undefined;
+  readonly symptoms?: readonly FailureId[] | undefined;
 }
 
 export function weigh({ kind, symptoms }: Judged): Evidence {
@@ -35,7 +35,7 @@ export const hasSeen = (run: Judged): boolean => ['failed', 'unexplained'].inclu
 export const maxTooLittle = 0.2;
 
 /** Returns the identity of an unexplained observation that is not a suspected violation. */
-export const toObservation = (finding: string, message?: string): FailureSymptom => ({
+export const toObservation = (finding: string, message?: string): FailureId => ({
   kind: 'finding',
   finding,
   ...(message !== undefined && { message }),
@@ -49,7 +49,7 @@ export function listObservations({
   outcome,
   reasonData = [],
   commandTally,
-}: Pick<RunReport, 'outcome' | 'reasonData' | 'commandTally'>): readonly FailureSymptom[] {
+}: Pick<RunReport, 'outcome' | 'reasonData' | 'commandTally'>): readonly FailureId[] {
   const seen = commandTally?.unexplained;
   if (seen?.kind === 'race') return [{ kind: 'violation', claim: 'atomicity', anomaly: seen.anomaly }];
   if (seen !== undefined) return [toObservation(seen.kind, 'sessions' in seen ? seen.sessions : undefined)];

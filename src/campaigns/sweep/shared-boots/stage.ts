@@ -7,7 +7,7 @@
 import { addAbortListener, setMaxListeners } from 'node:events';
 import { pluralize } from '../../../core/format.ts';
 import { groupBy } from '../../../core/group-by.ts';
-import { areAllAmong } from '../../../report/failure-symptom.ts';
+import { areAllAmong } from '../../../report/failure-id.ts';
 import type { PlanRequest } from '../../../run/plan/expand.ts';
 import type { Observer } from '../../events.ts';
 import { withLikeness } from '../../known-verdict.ts';

@@ -17,7 +17,7 @@ import { listStartFaults } from '../../plan/scheduled-faults.ts';
 import { whyMayStayDown } from '../../plan/survival.ts';
 import type { FaultCoverageInput } from '../coverage/fault-coverage.ts';
 import { loadOf } from '../../plan/load.ts';
-import { matches } from '../../../report/failure-symptom.ts';
+import { matches } from '../../../report/failure-id.ts';
 
 type Run = Pick<FaultCoverageInput, 'faults' | 'operations' | 'marks'>;
 type ExitEvent = ObservationOf<'exit'>;

@@ -8,7 +8,7 @@ import { modelNoun } from './labels.ts';
 
 type Fields = Violation | Finding | Case;
 
-export type FailureSymptom = Fields & {
+export type FailureId = Fields & {
   /** The symptom under which version 1.0 recorded the same failure, if it differs. */
   readonly alias?: Fields;
 };
@@ -69,7 +69,7 @@ interface Case {
 export type Depth = 'kind' | 'harm' | 'symptom' | 'build';
 
 /** Returns the fields of an identity that survive a rebuild. A broken rule replaces the anomaly, which is only its effect. */
-export function toSymptom(id: FailureSymptom): FailureSymptom {
+export function toSymptom(id: FailureId): FailureId {
   if (id.kind === 'case') return { kind: id.kind, outcome: id.outcome, fault: id.fault, site: id.site };
   if (id.kind === 'finding') {
     const { kind, finding, message, file } = id;
@@ -82,7 +82,7 @@ export function toSymptom(id: FailureSymptom): FailureSymptom {
 }
 
 /** Returns a key that is equal for the identities that match at this depth. */
-export function keyOf(id: FailureSymptom, depth: 'symptom' | 'build'): string {
+export function keyOf(id: FailureId, depth: 'symptom' | 'build'): string {
   const finer = id.kind === 'finding' ? [id.error, id.location] : id.kind === 'violation' ? [id.anomaly] : [];
   return JSON.stringify(depth === 'symptom' ? toSymptom(id) : [toSymptom(id), ...finer]);
 }
@@ -94,7 +94,7 @@ const rankOf = (rule: string | undefined): number =>
  * Whether the failure `found` is the failure `expected`. At the depth `harm`, `found` may show more: a stale read may turn
  * out to be a lost write, and a broken rule may turn out to follow from a more fundamental one.
  */
-export function matches(found: FailureSymptom, expected: FailureSymptom, depth: Depth): boolean {
+export function matches(found: FailureId, expected: FailureId, depth: Depth): boolean {
   if (depth === 'symptom' || depth === 'build' || found.kind === 'case' || expected.kind === 'case') {
     const fields = depth === 'build' ? depth : 'symptom';
     return keyOf(found, fields) === keyOf(expected, fields);
@@ -119,8 +119,10 @@ export function matches(found: FailureSymptom, expected: FailureSymptom, depth: 
 }
 
 /** Returns the different symptoms of these failures. */
-export const distinctSymptoms = (ids: readonly FailureSymptom[]): readonly FailureSymptom[] => [
-  ...new Map(ids.map((id) => [keyOf(id, 'symptom'), { ...toSymptom(id), ...(id.alias && { alias: id.alias }) }])).values(),
+export const distinctSymptoms = (ids: readonly FailureId[]): readonly FailureId[] => [
+  ...new Map(
+    ids.map((id) => [keyOf(id, 'symptom'), { ...toSymptom(id), ...(id.alias && { alias: id.alias }) }]),
+  ).values(),
 ];
 
 /** A replacer for `JSON.stringify`, for the files that store symptoms. */
@@ -130,26 +132,22 @@ export const omitAlias = (key: string, value: unknown): unknown => (key === 'ali
  * Whether `known` has the symptom of every one of `ids`. False if there are none. Pass `matchesAliases` if version 1.0 may
  * have recorded `known`.
  */
-export function areAllAmong(
-  ids: readonly FailureSymptom[],
-  known: readonly FailureSymptom[],
-  matchesAliases = false,
-): boolean {
-  const isKnown = (id: FailureSymptom): boolean => known.some((one) => matches(id, one, 'symptom'));
+export function areAllAmong(ids: readonly FailureId[], known: readonly FailureId[], matchesAliases = false): boolean {
+  const isKnown = (id: FailureId): boolean => known.some((one) => matches(id, one, 'symptom'));
   return ids.length > 0 && ids.every((id) => isKnown(id) || (matchesAliases && isKnown(id.alias ?? id)));
 }
 
 /** The kinds of finding in which a process has ended, and only its own output can say why. */
 export const exitFindings: readonly string[] = ['exit', 'no-restart'];
 
-const isExit = (id: FailureSymptom): boolean => id.kind === 'finding' && exitFindings.includes(id.finding);
+const isExit = (id: FailureId): boolean => id.kind === 'finding' && exitFindings.includes(id.finding);
 
 /** Whether the symptom is an exit without a message. Any bug can cause one, so it is never like a known failure. */
-export const isSilentExit = (one: FailureSymptom): boolean =>
+export const isSilentExit = (one: FailureId): boolean =>
   one.kind === 'finding' && isExit(one) && one.message === undefined;
 
 /** Returns a phrase such as `linearizability violated (stale read)`. It may contain a program's output. */
-export function describeSymptom(id: FailureSymptom): string {
+export function describeSymptom(id: FailureId): string {
   const one = toSymptom(id);
   if (one.kind === 'case') return `${one.outcome} after the fault "${one.fault}" at ${one.site}`;
   if (one.kind === 'finding') {
