@@ -5,9 +5,10 @@ import { toCaseResult } from '../../src/campaigns/sweep/case-outcome.ts';
 import { fakeSeedResult } from '../../src/campaigns/testing/seed-results.ts';
 import { withOutput } from '../../src/environments/program-error.ts';
 import { readExit } from '../../src/environments/read-exit.ts';
-import { type FailureId, areAllAmong } from '../../src/report/failure-id.ts';
-import { listSymptoms } from '../../src/run/facts/failure-identity.ts';
+import { type FailureId, areAllAmong, distinctSymptoms } from '../../src/report/failure-id.ts';
+import { listFailures } from '../../src/run/facts/failure-identity.ts';
 
+const listSymptoms = (...report: Parameters<typeof listFailures>) => distinctSymptoms(listFailures(...report));
 const read = (file: string): string =>
   readFileSync(new URL(`../../src/environments/testdata/crashes/${file}`, import.meta.url), 'utf8');
 

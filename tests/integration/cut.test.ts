@@ -1,15 +1,16 @@
 import { expect, test } from 'vitest';
 import { simulated } from '../../src/campaigns/environments.ts';
-import { planTest, unsavedRun } from '../../src/campaigns/run-test.ts';
+import { planTest } from '../../src/campaigns/run-test.ts';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import { Cut } from '../../src/run/drive/cut.ts';
-import { run } from '../../src/run/run.ts';
+import { runTrial } from '../../src/campaigns/trial.ts';
 
 async function simulate(cutAt?: number, cut?: Cut) {
   const chosen = simulated();
   const request = { system: 'raft', seed: 1, nemesis: ['partition'], timeLimit: 60, cutAt };
-  const settings = { ...unsavedRun, test: planTest({ request, chosen, catalogue }, 1), cut };
-  return (await run({ ...settings, environment: chosen.environment, signal: new AbortController().signal })).report;
+  const settings = { test: planTest({ request, chosen, catalogue }, 1), cut };
+  return (await runTrial({ ...settings, environment: chosen.environment, signal: new AbortController().signal }))
+    .report;
 }
 
 test('the command of a run that was cut short repeats it exactly', async () => {

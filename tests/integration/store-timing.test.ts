@@ -4,7 +4,6 @@
  */
 import { type Operation, operationsIn } from 'knossos-ts';
 import { expect, it } from 'vitest';
-import { unsavedRun } from '../../src/campaigns/run-test.ts';
 import { plainClaim } from '../../src/protocol/claim.ts';
 import { asMeasured } from '../../src/run/facts/measured-timing.ts';
 import { stores as systems } from '../../systems/stores/index.ts';
@@ -21,7 +20,7 @@ import { type PlanRequest, expand } from '../../src/run/plan/expand.ts';
 import { type Test, derivableTimes, nodesByRole } from '../../src/run/plan/plan.ts';
 import { withTiming } from '../../src/run/plan/timing.ts';
 import { marksOf } from '../../src/run/history/marks.ts';
-import { run } from '../../src/run/run.ts';
+import { runTrial } from '../../src/campaigns/trial.ts';
 
 const slow = { electionMin: 20_000, electionMax: 30_000, heartbeat: 2_000 };
 
@@ -39,7 +38,7 @@ async function runStore({ timing = {}, ...given }: Partial<PlanRequest>, fields:
     return cluster;
   };
   const environment = { ...sim, deploy };
-  const { report, history } = await run({ ...unsavedRun, test, environment, signal: new AbortController().signal });
+  const { report, history } = await runTrial({ test, environment, signal: new AbortController().signal });
   const marks = marksOf(history);
   const [main = 0, heal = 0] = marks.filter(({ mark }) => mark.mark === 'phase').map(({ at }) => at);
   const faults = faultLog(marks);

@@ -16,11 +16,10 @@ import type { Test } from '../../src/run/plan/plan.ts';
 import type { Machine, NodeContext, Protocol, ProtocolTypes } from '../../src/protocol/protocol.ts';
 import type { AnyProtocolSystem } from '../../src/protocol/system.ts';
 import { errorBody } from '../../src/protocol/wire.ts';
-import { showsFailure } from '../../src/campaigns/trials/failure.ts';
 import { FailureDetector, type Heartbeat } from '../../systems/shared/failure-detector.ts';
 import { readResponse } from '../../systems/shared/register.ts';
 import { sessionClient } from '../../systems/shared/session-client.ts';
-import { observeRun, withScript } from './runs.ts';
+import { observeRun, showsFailure, withScript } from './runs.ts';
 import { findFailure } from '../../src/run/facts/failure-identity.ts';
 
 /** The first node that is not presumed dead serves from its own memory, so replicas diverge and a failover loses data. */
@@ -169,7 +168,7 @@ describe('noFalseSuspicion', () => {
     expect([report.outcome.kind, report.falseSuspicions]).toEqual(['violated', undefined]);
     const split = await reportOf([{}], { ...partition, claim: 'linearizable' });
     const isSame = (one: typeof split, other: typeof split) =>
-      showsFailure(one, findFailure(other) ?? { kind: 'stall' });
+      showsFailure(one, findFailure(other) ?? { kind: 'finding', finding: 'liveness' });
     expect([isSame(split, split), isSame(split, report), isSame(report, split)]).toEqual([true, false, false]);
   });
 
@@ -402,7 +401,12 @@ describe('atRest', () => {
       await runSystem(exceeded, kill),
       await runSystem(fragile({}), kill),
     ];
-    expect(reports.map((report) => showsFailure(report, { kind: 'unsettled' }))).toEqual([true, true, false, false]);
+    expect(reports.map((report) => showsFailure(report, { kind: 'finding', finding: 'unsettled' }))).toEqual([
+      true,
+      true,
+      false,
+      false,
+    ]);
     expect(reports.map(({ brokenRing }) => brokenRing?.nodes)).toEqual([ring, ring, ring, ring]);
   });
 });

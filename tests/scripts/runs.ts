@@ -9,6 +9,8 @@ import { run } from '../../src/run/run.ts';
 import { ScriptRecorder } from '../../src/run/script/recorder.ts';
 import type { Script } from '../../src/run/plan/script.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
+import { judgeTrial } from '../../src/campaigns/trial.ts';
+import type { FailureId } from '../../src/report/failure-id.ts';
 
 export interface ObservedRun {
   readonly report: RunReport;
@@ -55,3 +57,6 @@ export async function observeRun(test: Test, isRecorded = true): Promise<Observe
   );
   return { report, steps, operations, recorder };
 }
+
+export const showsFailure = (report: RunReport, expects: FailureId): boolean =>
+  judgeTrial(report, { expects }).verdict === 'recurred';

@@ -5,19 +5,23 @@ import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { type PlanRequest, resolve } from '../../src/run/plan/expand.ts';
 import { type RunPlan, type Test, scriptIn } from '../../src/run/plan/plan.ts';
 import { findScriptProblem } from '../../src/run/script/script-problems.ts';
-import { showsFailure } from '../../src/campaigns/trials/failure.ts';
 import { shrinkSimulation } from '../../src/campaigns/shrink/shrink-simulation.ts';
-import { type RunTrial, runTrial } from '../../src/campaigns/trials/candidate.ts';
-import { observeRun, planTest, withScript } from './runs.ts';
+import { type RunTrial, tryCandidate } from '../../src/campaigns/trials/candidate.ts';
+import { observeRun, planTest, showsFailure, withScript } from './runs.ts';
 import type { FailureId } from '../../src/report/failure-id.ts';
 import { findFailure } from '../../src/run/facts/failure-identity.ts';
+import { isStall } from '../../src/campaigns/trials/failure.ts';
 
 const short = { nodeCount: 3, concurrency: '1n', rate: 15, timeLimit: 5, nemesisInterval: 1 };
 const staleRead = { system: 'raft', bug: 'stale-read', nemesis: ['partition:primary'], nemesisInterval: 2, seed: 5 };
-const linearizable: FailureId = { kind: 'violation', model: 'linearizable' };
+const linearizable: FailureId = { kind: 'violation', claim: 'linearizable' };
 
 const runner: RunTrial = (request) =>
-  runTrial(request, simulation(request.stormLimit === undefined ? {} : { stormLimit: request.stormLimit }), catalogue);
+  tryCandidate(
+    request,
+    simulation(request.stormLimit === undefined ? {} : { stormLimit: request.stormLimit }),
+    catalogue,
+  );
 
 const shrink = (test: Test, failure: FailureId, runners = [runner], work = 60): Promise<RunPlan | null> =>
   shrinkSimulation({ test, failure, from: null, runners, budget: { work, timeUsed: () => 0 } });
@@ -50,12 +54,12 @@ const cases: readonly (readonly [name: string, PlanRequest, Partial<FailureId>])
       timeLimit: 2,
       seed: 1,
     },
-    { kind: 'violation', model: 'strict-serializable' },
+    { kind: 'violation', claim: 'strict-serializable' },
   ],
   [
     'a violation of eventual consistency',
     { system: 'quorum', bug: 'lost-hint', nemesis: ['partition'], timeLimit: 3, seed: 1 },
-    { kind: 'violation', model: 'eventual' },
+    { kind: 'violation', claim: 'eventual' },
   ],
   [
     'divergence',
@@ -68,24 +72,24 @@ const cases: readonly (readonly [name: string, PlanRequest, Partial<FailureId>])
       set: { snapshotEvery: 5 },
       seed: 1,
     },
-    { kind: 'divergence' },
+    { kind: 'finding', finding: 'divergence' },
   ],
   [
     'a crash',
     { system: 'raft', bug: 'vote-for-shorter-log', nemesis: ['partition', 'kill'], seed: 6 },
-    { kind: 'crash' },
+    { kind: 'finding', finding: 'crash' },
   ],
   [
     'a stall',
     { system: 'craq', bug: 'skip-resend-after-repair', nemesis: ['kill'], nemesisInterval: 2, seed: 3 },
-    { kind: 'stall' },
+    { kind: 'finding', finding: 'liveness' },
   ],
 ];
 
 it.each(cases)('%s shrinks to a small script that only the planted bug fails', async (_, request, expected) => {
   const test = planTest({ ...short, ...request });
-  const { models, findings } = (await observeRun(test, false)).report;
-  const failure = findFailure({ models: expected.kind === 'violation' ? models : [], findings });
+  const { models, findings, incidents } = (await observeRun(test, false)).report;
+  const failure = findFailure({ models: expected.kind === 'violation' ? models : [], findings, incidents });
   expect(failure).toMatchObject(expected);
   if (failure === null) return;
   const { shrunk, pattern } = await expectRegressionTest(await shrink(test, failure), failure);
@@ -94,7 +98,7 @@ it.each(cases)('%s shrinks to a small script that only the planted bug fails', a
   expect(shrunk?.after.operations).toBeLessThanOrEqual(5);
   expect(shrunk?.after.disturbances).toBeLessThanOrEqual(2);
   // A stall is only shown if the cluster gets its recovery time.
-  expect([failure.kind, scriptIn({ pattern })?.ending.kind]).not.toEqual(['stall', 'stop']);
+  expect([isStall(failure), scriptIn({ pattern })?.ending.kind]).not.toEqual([true, 'stop']);
 });
 
 it.each([0.3, 60])('the result of %d units of work does not depend on the number of runners', async (work) => {

@@ -7,7 +7,7 @@ const run = (exitCode: RunOutcome['exitCode'], recurred = false): ReplayedRun =>
   recurred,
   outcome: { kind: 'valid', exitCode, headline: '', reasons: [] },
 });
-const stall = { kind: 'stall' } as const;
+const stall = { kind: 'finding', finding: 'liveness' } as const;
 
 test.each([
   [[run(1, true), run(0)], 2, stall, 1, 'The failure recurred in 1 of 2 runs.'],

@@ -22,7 +22,7 @@ it('saves and counts a failure while a lower seed still runs, and removes it if 
     const run = async (seed: number) => {
       if (seed === 2) await once(saving, 'saved');
       const result = fakeSeedResult(seed, { kind: 'violated' });
-      options?.onFailure?.(result);
+      options?.onSeen?.(result);
       // This ends the delay with which the failure of a protocol is saved.
       if (seed === 3) vi.runOnlyPendingTimers();
       vi.useRealTimers();

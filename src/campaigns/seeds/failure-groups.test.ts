@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { NodeWarning } from '../../core/observed/node-warnings.ts';
-import { identifyInBuild } from '../../run/facts/failure-identity.ts';
+import { identifyFinding, toGroupKey } from '../../run/facts/failure-identity.ts';
 import { groupFailures, selectExamples } from './failure-groups.ts';
 import type { SeedResult } from '../seed-result.ts';
 import { fakeSeedResult } from '../testing/seed-results.ts';
@@ -8,7 +8,7 @@ import { fakeSeedResult } from '../testing/seed-results.ts';
 const group = (...failures: readonly Partial<SeedResult>[]) =>
   groupFailures(failures.map((one, seed) => fakeSeedResult(seed, one))).map((all) => all.map(({ seed }) => seed));
 const finding = (kind: string, text: string) => ({
-  identity: identifyInBuild({ models: [], incidents: [], findings: [{ kind, node: 'n1', at: 0, text }] }),
+  identity: toGroupKey([identifyFinding({ kind, node: 'n1', at: 0, text })]),
 });
 const warned = (...kinds: readonly NodeWarning['kind'][]) => ({
   warnings: kinds.map((kind) => ({ kind, at: 0, nodes: [], term: 1, text: '' })),

@@ -33,7 +33,7 @@ describe('SeedPool', () => {
   it('checks determinism by running a seed in two threads', async () => {
     const { start, closed } = divergentWorkers();
     {
-      await using pool = new SeedPool('', 2, start);
+      await using pool = new SeedPool('', 2, { simulated: start });
       const results = await runAll(pool.runners(requestFor, { runsTwice: ({ seed }) => seed <= 3 }), 6);
       expect(results.map(({ kind }) => kind)).toEqual(['finding', 'finding', 'finding', 'valid', 'valid', 'valid']);
       expect(results.map(({ compared }) => compared)).toMatchInlineSnapshot(`
@@ -57,7 +57,7 @@ describe('SeedPool', () => {
   it('starts no second thread if no seed is run twice', async () => {
     const { start, closed } = divergentWorkers();
     {
-      await using pool = new SeedPool('', 1, start);
+      await using pool = new SeedPool('', 1, { simulated: start });
       expect((await runAll(pool.runners(requestFor), 4)).map(({ kind }) => kind)).toEqual(Array(4).fill('valid'));
     }
     expect(closed).toEqual([0]);
@@ -66,7 +66,7 @@ describe('SeedPool', () => {
 
 it('an abort ends a trial that hangs, and later seeds get a new thread', async () => {
   const { start, closed } = divergentWorkers();
-  await using pool = new SeedPool('', 1, start);
+  await using pool = new SeedPool('', 1, { simulated: start });
   const controller = new AbortController();
   const trials = pool.trialRunners(controller.signal).map((runTrial) => runTrial({} as TrialRequest));
   controller.abort();

@@ -28,6 +28,14 @@ interface PoolWorker {
 
 export type SeedRunner = Pick<SeedWorker, 'run' | 'record' | 'trial'> & PoolWorker;
 
+type IsolatedRunner = Pick<IsolatedWorker, 'run'> & PoolWorker;
+
+/** Starts a worker for each place. Tests replace them. */
+interface WorkerStarters {
+  readonly simulated: () => SeedRunner;
+  readonly isolated: () => IsolatedRunner;
+}
+
 /** Executes one run on a worker. Rejects with `Overdue` if the time of `--for` was up before the run had a result. */
 export type Run = (planned: PlannedRun, control?: RunControl) => Promise<RunResult>;
 
@@ -115,12 +123,12 @@ export class SeedPool implements AsyncDisposable {
    * state.
    */
   readonly #otherThreads: Workers<SeedRunner>;
-  readonly #sharedEnclosures: Workers<IsolatedWorker>;
+  readonly #sharedEnclosures: Workers<IsolatedRunner>;
   /**
    * Workers for the runs that cannot share a worker. Such a run either needs the whole machine, or uses container
    * images, whose nodes have fixed addresses.
    */
-  readonly #enclosures: Workers<IsolatedWorker>;
+  readonly #enclosures: Workers<IsolatedRunner>;
   /** Limits the number of active runs. A run takes one slot, or all of them if it needs the machine to itself. */
   readonly #slots: Slots;
   #limiter: Disposable | undefined;
@@ -129,12 +137,13 @@ export class SeedPool implements AsyncDisposable {
   readonly #size: number;
 
   /** `maxProcessors` limits how many processors the runs use at the same time. */
-  constructor(reason: string, maxProcessors: number, start: () => SeedRunner = () => new SeedWorker({ reason })) {
+  constructor(reason: string, maxProcessors: number, starters: Partial<WorkerStarters> = {}) {
     this.#size = Math.max(1, Math.min(maxProcessors, availableParallelism()));
-    this.#threads = new Workers(start);
-    this.#otherThreads = new Workers(start);
-    this.#enclosures = new Workers(() => new IsolatedWorker(this.#size));
-    this.#sharedEnclosures = new Workers(() => new IsolatedWorker(this.#size), clustersPerCore.max);
+    const { simulated = () => new SeedWorker({ reason }), isolated = () => new IsolatedWorker(this.#size) } = starters;
+    this.#threads = new Workers(simulated);
+    this.#otherThreads = new Workers(simulated);
+    this.#enclosures = new Workers(isolated);
+    this.#sharedEnclosures = new Workers(isolated, clustersPerCore.max);
     this.#slots = new Slots(Math.min(clustersPerCore.min * this.#size, countMaxClusters(this.#size)));
     this.#processors = new Slots(this.#size);
   }

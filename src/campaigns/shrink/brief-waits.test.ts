@@ -33,13 +33,18 @@ it.each([1, 2])('a stall that needs %i faults to outlast the whole recovery time
     const isFull = request.plan.stallTime === seconds(60);
     fullWaits += Number(isFull);
     const lists = { calls: [], unconfirmed: [], roles: [], scenarios: [] };
-    const details = { flatScript: null, trace: '', visibleAt: null, anomaly: undefined, rule: undefined };
+    const details = {
+      flatScript: null,
+      trace: '',
+      visibleAt: null,
+      found: { kind: 'finding', finding: 'liveness' } as const,
+    };
     const fails = faultsIn(played).length >= (isFull ? needed : 1);
     return { steps: 1, work: 1, failed: fails ? { ...lists, ...details, script: played, settledAt } : null };
   };
   const result = await shrinkSimulation({
     test: { ...fakeTest(), plan, system: { ...fakeTest().system, kind: 'store' } as Test['system'] },
-    failure: { kind: 'stall' },
+    failure: { kind: 'finding', finding: 'liveness' },
     from: null,
     runners: [runner],
     budget: { work: 300, timeUsed: () => 0 },

@@ -35,9 +35,8 @@ const toFailure = (script: Script, object?: string): FailedTrial => ({
   visibleAt: script.end.at,
   calls: script.actions.flatMap(({ type }) => (type === 'call' ? 'effect' : [])),
   unconfirmed: [],
-  anomaly: undefined,
+  found: { kind: 'finding', finding: 'liveness' },
   object,
-  rule: undefined,
   scenarios: [],
   roles: [],
 });
@@ -55,7 +54,7 @@ async function shrink(object?: string): Promise<{ script: Script; tried: Script[
   };
   const problem: Problem = {
     plan: fakeTest().plan,
-    failure: { kind: 'violation', model: 'linearizable' },
+    failure: { kind: 'violation', claim: 'linearizable' },
     allows: () => true,
     trials: new Trials([runner], { work: Infinity, timeUsed: () => 0 }),
     pace: second,

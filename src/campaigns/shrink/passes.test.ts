@@ -36,8 +36,7 @@ it('starts at the counterexample, with the last earlier write and the faults tha
     visibleAt: 12_050 * ms,
     calls: ['effect', 'evidence', 'evidence'],
     unconfirmed: [],
-    anomaly: undefined,
-    rule: undefined,
+    found: { kind: 'finding', finding: 'liveness' } as const,
     scenarios: [],
     roles: [
       { node: nodeId('n1'), role: 'leader', at: instant(900 * ms) },
@@ -51,7 +50,7 @@ it('starts at the counterexample, with the last earlier write and the faults tha
   };
   const problem: Problem = {
     plan: fakeTest().plan,
-    failure: { kind: 'violation', model: 'linearizable' },
+    failure: { kind: 'violation', claim: 'linearizable' },
     allows: () => true,
     trials: new Trials([runner], { work: Infinity, timeUsed: () => 0 }),
     pace: 1000 * ms,

@@ -18,7 +18,13 @@ const all = Array.from({ length: 6 }, (_, index) => ({
 /** Returns a failing run in which each scenario has four faults. */
 function failedWith(scenarios: readonly PlayedScenario[]): FailedTrial {
   const actions = Array.from({ length: 4 * scenarios.length }, (_, id) => inject(id, id, kill('n1')));
-  const details = { trace: '', calls: [], unconfirmed: [], roles: [], anomaly: undefined, rule: undefined };
+  const details = {
+    trace: '',
+    calls: [],
+    unconfirmed: [],
+    roles: [],
+    found: { kind: 'finding', finding: 'liveness' } as const,
+  };
   return { ...details, script: scriptOf({ actions }), flatScript: null, visibleAt: null, scenarios };
 }
 
@@ -37,7 +43,7 @@ async function shorten(original: FailedTrial, fails: (scenarios: string) => bool
   const trials = new Trials([runner], { work, timeUsed: () => 0 });
   trials.limit = 1;
   const plan = { ...fakeTest().plan, pattern: { kind: 'failovers', pace: seconds(1) } } as const;
-  const best = await shortenScenarios({ plan, failure: { kind: 'stall' }, trials }, original);
+  const best = await shortenScenarios({ plan, failure: { kind: 'finding', finding: 'liveness' }, trials }, original);
   return { tried, seeds: seeds.size, best: name(best.scenarios) };
 }
 

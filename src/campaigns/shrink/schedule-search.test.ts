@@ -3,7 +3,7 @@ import { seeded } from '../../core/random.ts';
 import { inSeconds, instant, seconds } from '../../core/time.ts';
 import type { ScriptedFault } from '../../run/schedule/scripted-scheduler.ts';
 import type { RecordedSchedule } from '../saved-runs/fault-schedule.ts';
-import { type Trial, shrinkSchedule } from './schedule-search.ts';
+import { type ScheduleTrial, shrinkSchedule } from './schedule-search.ts';
 
 /** The faults `a` to `h`. Each lasts 3 s, and `a` starts at 5 s, `b` at 15 s, and so on. */
 const original: RecordedSchedule = {
@@ -24,17 +24,17 @@ const failedAt = seconds(57);
 
 const namesIn = ({ faults }: RecordedSchedule): string => faults.map(({ targets }) => targets).join('');
 
-type Outcome = boolean | 'inconclusive';
+type Outcome = boolean | 'undecided';
 
 /** Shrinks with a fake cluster, which fails at the end of its last fault. */
 async function shrink(fails: (names: string, schedule: RecordedSchedule) => Outcome, maxRuns = 200) {
   const tried: string[] = [];
-  const result = await shrinkSchedule(original, failedAt, async (schedule): Promise<Trial<number>> => {
-    if (tried.length === maxRuns) return { kind: 'skipped' };
+  const result = await shrinkSchedule(original, failedAt, async (schedule): Promise<ScheduleTrial<number>> => {
+    if (tried.length === maxRuns) return { verdict: 'skipped' };
     tried.push(namesIn(schedule));
     const outcome = fails(namesIn(schedule), schedule);
-    if (outcome !== true) return { kind: outcome === false ? 'passed' : outcome };
-    return { kind: 'recurred', failedAt: schedule.faults.at(-1)?.until ?? seconds(1), run: tried.length };
+    if (outcome !== true) return { verdict: outcome === false ? 'passed' : outcome };
+    return { verdict: 'recurred', failedAt: schedule.faults.at(-1)?.until ?? seconds(1), run: tried.length };
   });
   const needed = result?.schedule.faults.filter((_, index) => result.faults[index]?.isNeeded === true) ?? [];
   return { result, tried, needed: needed.map(({ targets }) => targets).join('') };
@@ -87,7 +87,7 @@ test('a fault is not called needed if time runs out first', async () => {
 });
 
 test('inconclusive runs are no evidence', async () => {
-  const { result } = await shrink((names) => names.includes('f') || 'inconclusive');
+  const { result } = await shrink((names) => names.includes('f') || 'undecided');
   expect(result).toMatchObject({ faults: [{ passesWithout: 0, isNeeded: false }], isFinished: false });
 });
 

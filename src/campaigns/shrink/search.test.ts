@@ -9,7 +9,7 @@ import type { FailedTrial, RunTrial, TrialRequest } from '../trials/candidate.ts
 import { scriptIn } from '../../run/plan/plan.ts';
 
 const { plan } = fakeTest();
-const failure = { kind: 'stall' } as const;
+const failure = { kind: 'finding', finding: 'liveness' } as const;
 
 const budget = { work: 1000, timeUsed: () => 0 };
 
@@ -21,8 +21,7 @@ const failedWith = (fields: Partial<FailedTrial> = {}): FailedTrial => ({
   calls: [],
   unconfirmed: [],
   roles: [],
-  anomaly: undefined,
-  rule: undefined,
+  found: { kind: 'finding', finding: 'liveness' } as const,
   scenarios: [],
   ...fields,
 });

@@ -31,7 +31,7 @@ async function shrink(fails: (steps: string, plan: RunPlan) => boolean, more: Pa
   const result = await shrinkSequence({
     plan: fakeTest().plan,
     original: { nodes: nodeNames(3), concurrency: 1, script: scriptOf({ actions, isSequential: true }) },
-    failure: { kind: 'violation', model: 'data-integrity' },
+    failure: { kind: 'violation', claim: 'data-integrity' },
     object: undefined,
     lastCommand: undefined,
     syntax: { generator: () => () => null },

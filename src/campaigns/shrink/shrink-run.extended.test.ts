@@ -8,7 +8,7 @@ import { simulated } from '../environments.ts';
 import { planTest } from '../run-test.ts';
 import type { SeedPool } from '../seeds/seed-pool.ts';
 import { shrinkRun } from './shrink-run.ts';
-import { runTrial } from '../trials/candidate.ts';
+import { tryCandidate } from '../trials/candidate.ts';
 
 /** Returns the kind of the result, and the seconds that it took on the fake clock. */
 async function shrinkFor30Seconds(trialRunners: SeedPool['trialRunners']): Promise<readonly [string, number]> {
@@ -21,7 +21,7 @@ async function shrinkFor30Seconds(trialRunners: SeedPool['trialRunners']): Promi
   const observer = { emit: () => {}, writeReports: async () => {} };
   const request = { system: 'raft', bug: 'stale-read', nemesis: ['partition'], seed: 3, timeLimit: 10 };
   const { plan } = planTest({ request, chosen: simulated(), catalogue }, 3);
-  const failure = { kind: 'violation', model: 'linearizable' } as const;
+  const failure = { kind: 'violation', claim: 'linearizable' } as const;
   const settings = { plan, failure, from: null, catalogue, store, observer, pool: { trialRunners }, budget: 30 };
   const { kind } = await shrinkRun(settings, new AbortController().signal);
   return [kind, performance.now() / 1000];
@@ -31,7 +31,7 @@ it('leaves time to verify and save the result of slow trials', async () => {
   const [kind, seconds] = await shrinkFor30Seconds(() => [
     (request) => {
       vi.advanceTimersByTime(2000);
-      return runTrial(request, simulation(), catalogue);
+      return tryCandidate(request, simulation(), catalogue);
     },
   ]);
   expect(kind).toBe('shrunk');

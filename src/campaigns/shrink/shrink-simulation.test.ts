@@ -5,7 +5,9 @@ import { faultsIn } from '../../run/plan/script.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, heal, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
 import { shrinkSimulation } from './shrink-simulation.ts';
-import type { FailedTrial, RunTrial } from '../trials/candidate.ts';
+import type { RunTrial } from '../trials/candidate.ts';
+import { listFailures } from '../../run/facts/failure-identity.ts';
+import { matches } from '../../report/failure-id.ts';
 
 const ms = 1e6;
 
@@ -14,15 +16,22 @@ const recorded = scriptOf({
   end: { at: instant(9100 * ms) },
 });
 
+const identify = (anomaly?: string, rule?: string) =>
+  listFailures({
+    models: [{ model: 'linearizable', judged: true, valid: false }],
+    findings: [],
+    incidents: [{ promised: true, models: ['linearizable'], anomaly, warning: rule && { kind: rule } }],
+  } as never)[0]!;
+
 /** Shrinks a run that fails whenever it has a call, with an anomaly that depends on the number of calls. */
 async function shrink(
   kind: 'protocol' | 'store',
   anomalies: readonly string[] = [],
-  rules: readonly FailedTrial['rule'][] = [],
+  rules: readonly (string | undefined)[] = [],
 ) {
   const test = fakeTest();
   const plans: RunPlan[] = [];
-  const runner: RunTrial = async ({ plan }) => {
+  const runner: RunTrial = async ({ plan, failure }) => {
     plans.push(plan);
     const script = scriptIn(plan) ?? recorded;
     const calls = script.actions.flatMap(({ type }) => (type === 'call' ? ['effect' as const] : []));
@@ -35,14 +44,13 @@ async function shrink(
       unconfirmed: [],
       roles: [],
       scenarios: [],
-      anomaly: anomalies[calls.length - 1],
-      rule: rules[calls.length - 1],
+      found: identify(anomalies[calls.length - 1], rules[calls.length - 1]),
     };
-    return { steps: 1, work: 1, failed: calls.length === 0 ? null : failed };
+    return { steps: 1, work: 1, failed: calls.length > 0 && matches(failed.found, failure, 'harm') ? failed : null };
   };
   const result = await shrinkSimulation({
     test: { ...test, system: { ...test.system, kind } as Test['system'] },
-    failure: { kind: 'violation', model: 'linearizable' },
+    failure: identify(anomalies.at(-1)),
     from: null,
     runners: [runner],
     budget: { work: Infinity, timeUsed: () => 0 },
@@ -66,9 +74,14 @@ it('does not shrink a lost update to a read of a value never written', async () 
   expect([shrunk?.after.operations, shrunk?.anomaly]).toEqual([2, undefined]);
 });
 
-it('records both names if the anomaly changes', async () => {
-  const { shrunk } = await shrink('protocol', ['stale read', 'lost update']);
-  expect([shrunk?.after.operations, shrunk?.anomaly]).toEqual([1, { before: 'lost update', after: 'stale read' }]);
+it('does not shrink a lost write to a stale read', async () => {
+  const { shrunk } = await shrink('protocol', ['stale read', 'lost write']);
+  expect([shrunk?.after.operations, shrunk?.anomaly]).toEqual([2, undefined]);
+});
+
+it('records both names if a stale read turns out to be a lost write', async () => {
+  const { shrunk } = await shrink('protocol', ['lost write', 'stale read']);
+  expect([shrunk?.after.operations, shrunk?.anomaly]).toEqual([1, { before: 'stale read', after: 'lost write' }]);
 });
 
 it.each([
@@ -82,7 +95,7 @@ it.each([
 });
 
 /** Shrinks a store's run of eight scenarios. Each has one fault, and a script fails only with all of its faults. */
-async function shrinkFailovers(short: { readonly rule: FailedTrial['rule']; readonly isRepeatable: boolean }) {
+async function shrinkFailovers(short: { readonly rule: string | undefined; readonly isRepeatable: boolean }) {
   const test = fakeTest();
   const all = Array.from({ length: 8 }, (_, index) => ({
     name: String(index),
@@ -90,7 +103,7 @@ async function shrinkFailovers(short: { readonly rule: FailedTrial['rule']; read
     draws: {},
     stalls: [],
   }));
-  const runner: RunTrial = async ({ plan }) => {
+  const runner: RunTrial = async ({ plan, failure }) => {
     const scenarios = plan.pattern.kind === 'failovers' ? (plan.pattern.scenarios ?? all) : [];
     // The cluster of a short run is ready sooner.
     const readyAt = (scenarios === all ? 2000 : 1000) * ms;
@@ -106,10 +119,10 @@ async function shrinkFailovers(short: { readonly rule: FailedTrial['rule']; read
       calls: [],
       unconfirmed: [],
       roles: [],
-      anomaly: undefined,
     };
-    const rule = isShort ? short.rule : 'minority-commit';
-    return { steps: 1, work: 1, failed: fails ? { ...details, script, scenarios, rule } : null };
+    const found = identify(undefined, isShort ? short.rule : 'minority-commit');
+    const recurs = fails && matches(found, failure, 'harm');
+    return { steps: 1, work: 1, failed: recurs ? { ...details, script, scenarios, found } : null };
   };
   const result = await shrinkSimulation({
     test: {
@@ -117,7 +130,7 @@ async function shrinkFailovers(short: { readonly rule: FailedTrial['rule']; read
       plan: { ...test.plan, pattern: { kind: 'failovers', pace: seconds(1) } },
       system: { ...test.system, kind: 'store' } as Test['system'],
     },
-    failure: { kind: 'violation', model: 'linearizable' },
+    failure: { kind: 'violation', claim: 'linearizable' },
     from: null,
     runners: [runner],
     budget: { work: 300, timeUsed: () => 0 },

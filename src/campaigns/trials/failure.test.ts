@@ -1,23 +1,36 @@
 import { expect, test } from 'vitest';
-import { type Verdicts, describeFailure, showsFailure } from './failure.ts';
-import type { FailureId } from '../../report/failure-id.ts';
+import { matches } from '../../report/failure-id.ts';
 import { findFailure } from '../../run/facts/failure-identity.ts';
+import { describeFailure } from './failure.ts';
 
-const violating = (model: string, judged = true): Verdicts => ({
+const violating = (model: string, judged = true) => ({
   models: [{ model, judged, valid: false }],
   findings: [],
+  incidents: [],
 });
-const finding = (kind: string, text = ''): Verdicts => ({ models: [], findings: [{ kind, node: '', at: 1, text }] });
-const crash = (text: string): Verdicts => finding('crash', text);
+const finding = (kind: string, text = '') => ({
+  models: [],
+  incidents: [],
+  findings: [{ kind, node: '', at: 1, text }],
+});
+const crash = (text: string) => finding('crash', text);
+const showing = (anomaly: string) => ({
+  ...violating('linearizable'),
+  incidents: [{ promised: true, models: ['linearizable'], anomaly }],
+});
+const changing = (anomaly: string) => ({ ...showing(anomaly), commandTally: {} });
+const main = (report: object) => findFailure(report as never);
 
 test('a violated claim comes before the findings, and the earliest finding before the others', () => {
   const findings = [
     { kind: 'divergence', node: '', at: 9, text: '' },
     { kind: 'liveness', node: '', at: 3, text: '' },
   ];
-  expect(findFailure({ ...violating('sequential'), findings })).toEqual({ kind: 'violation', model: 'sequential' });
-  expect(findFailure({ ...violating('sequential', false), findings })).toEqual({ kind: 'stall' });
-  expect(findFailure({ models: [{ model: 'linearizable', judged: true, valid: 'unknown' }], findings: [] })).toBeNull();
+  expect(main({ ...violating('sequential'), findings })).toEqual({ kind: 'violation', claim: 'sequential' });
+  expect(main({ ...violating('sequential', false), findings })).toEqual({ kind: 'finding', finding: 'liveness' });
+  expect(
+    main({ models: [{ model: 'linearizable', judged: true, valid: 'unknown' }], findings: [], incidents: [] }),
+  ).toBeNull();
 });
 
 test.each([
@@ -32,14 +45,20 @@ test.each([
   ['another location and message', crash('no vote (a.ts:1:2)'), crash('no log (a.ts:9:2)'), false],
   ['another message without locations', crash('no vote'), crash('no log'), false],
   ['another exit code', finding('exit', 'exited with code 1'), finding('exit', 'exited with code 2'), false],
+  ['a failed restart for an exit', finding('exit'), finding('no-restart'), true],
+  ['a stale read for a lost write', showing('lost write'), showing('stale read'), false],
+  ['a lost write for a stale read', showing('stale read'), showing('lost write'), true],
+  ['an aborted read for a stale read', showing('stale read'), showing('aborted read'), false],
+  ['another change of the data', changing('data changed (list items)'), changing('data changed (set items)'), false],
+  ['the same change of the data', changing('data changed (list items)'), changing('data changed (list items)'), true],
   ['an exit for a crash', crash('x'), finding('exit', 'x'), false],
 ])('%s', (_name, original, other, isSame) => {
-  expect(showsFailure(other, findFailure(original) as FailureId)).toBe(isSame);
+  expect(main(other) !== null && matches(main(other)!, main(original)!, 'harm')).toBe(isSame);
 });
 
 test('names each kind of failure', () => {
   const reports = [violating('linearizable'), finding('divergence'), crash('x (a.ts:1:2)'), finding('exit')];
-  expect(reports.map((report) => describeFailure(findFailure(report) as FailureId))).toEqual([
+  expect(reports.map((report) => describeFailure(main(report)!))).toEqual([
     'a violation of linearizability',
     'diverged replicas',
     'a crash at a.ts:1:2',

@@ -6,6 +6,7 @@ import type { Script } from '../../run/plan/script.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { scriptOf } from '../../run/testing/scripts.ts';
 import { tryStages } from './retries.ts';
+import type { TrialVerdict } from '../trial.ts';
 
 const test = fakeTest();
 const report = (exitCode: number, more = {}) =>
@@ -25,19 +26,23 @@ const missesRoles = report(2, { coverage: [{ name: failoverItem, met: false }] }
 const hasOtherOptions = report(2, { coverage: [{ name: fixItem, met: false }] });
 
 const plan = { nemeses: [], concurrency: 1, timeLimit: seconds(1), liveness: false };
-const recipe = { failure: 'stall', plan, scenarios: [] };
+const recipe = { failure: { kind: 'finding', finding: 'liveness' } as const, plan, scenarios: [] };
 const unmeasured = scriptOf({ elections: [{ node: test.plan.nodes[0]!, at: 0 }], recipe });
 const measured = { ...unmeasured, recipe: { ...recipe, rate: { seeds: 16, failures: 15 } } };
 
+const verdicts = new Map<RunReport, TrialVerdict>([
+  [passes, 'passed'],
+  [stalls, 'recurred'],
+  [violates, 'other-failure'],
+]);
+
 /** `reports` are those of the script itself and of the later attempts. The last one repeats. */
-async function retry(script: Script, [exact = passes, ...reports]: readonly RunReport[], hasAllFaults = true) {
+async function retry(script: Script, [exact = passes, ...reports]: readonly RunReport[]) {
   const stages: string[] = [];
-  const attempt = async (stage: string) => ({
-    plan: test.plan,
-    work: 1,
-    hasAllFaults,
-    report: reports[stages.push(stage) - 1] ?? reports.at(-1)!,
-  });
+  const attempt = async (stage: string) => {
+    const own = reports[stages.push(stage) - 1] ?? reports.at(-1)!;
+    return { plan: test.plan, work: 1, report: own, verdict: verdicts.get(own) ?? 'undecided' };
+  };
   const { shown } = await tryStages(script, exact, {
     align: async () => script.elections && attempt('aligned'),
     playSeed: () => attempt('seed'),
@@ -87,6 +92,6 @@ it('a build whose seeds all fail in another way does not pass', async () => {
   expect((await retry(measured, [passes, passes, violates]))[1]).toBe(1);
 });
 
-it("seeds that lack one of the script's faults do not show a fix", async () => {
-  expect((await retry(measured, [missesRoles, missesRoles, passes], false))[1]).toBe(2);
+it('undecided seeds do not show a fix', async () => {
+  expect((await retry(measured, [missesRoles, missesRoles]))[1]).toBe(2);
 });

@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
-import { areAllAmong, describeSymptom, isSilentExit } from '../../report/failure-id.ts';
+import { areAllAmong, describeSymptom, distinctSymptoms, isSilentExit } from '../../report/failure-id.ts';
 import type { RunReport } from '../../report/run-report.ts';
-import { listSymptoms } from './failure-identity.ts';
+import { listFailures } from './failure-identity.ts';
 
+const listSymptoms = (...report: Parameters<typeof listFailures>) => distinctSymptoms(listFailures(...report));
 const ofFinding = (kind: string, text: string) =>
   listSymptoms({ models: [], incidents: [], findings: [{ kind, node: 'n1', at: 0, text }] });
 const ofExit = (first: string, ...log: string[]) =>
