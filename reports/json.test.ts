@@ -16,7 +16,7 @@ test('results.json contains the whole report, with the schema first', async () =
   // Then
   expect([...written.keys()]).toEqual(['results.json']);
   const text = String(written.get('results.json'));
-  expect(text.startsWith('{\n  "schema": 2,\n')).toBe(true);
+  expect(text.startsWith('{\n  "schema": 3,\n')).toBe(true);
   expect(JSON.parse(text)).toEqual(JSON.parse(JSON.stringify(run)));
 });
 

@@ -48,7 +48,7 @@ describe('a matrix', () => {
 
   it('prints only its record with --json', async () => {
     const { code, out } = await matrix('--system raft --nemesis kill --seeds 1 --store json --json');
-    expect({ format: 2, ...JSON.parse(out) }).toEqual(readRecord('json'));
+    expect({ format: 3, ...JSON.parse(out) }).toEqual(readRecord('json'));
     expect(code).toBe(0);
   });
 

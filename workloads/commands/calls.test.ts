@@ -15,7 +15,7 @@ function watch(object: string, period: number) {
   while (step.done !== true) {
     if (typeof step.value === 'number') waited += step.value / 1e9;
     const writes = typeof step.value === 'number' ? seen : Math.floor(waited / period);
-    const changes = writes > seen ? [{ object }] : [];
+    const changes = writes > seen ? [{ object, values: ['1', null] }] : [];
     seen = writes;
     step = steps.next({ type: 'ok', value: { end: 'caught-up', absent: [], differences: [], digests: {}, changes } });
   }

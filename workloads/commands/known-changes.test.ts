@@ -8,7 +8,6 @@ describe('a known change', () => {
     expect(judge(known)).toMatchObject({
       valid: false,
       violation: { isProvisional: true },
-      tally: { change: 'data changed (list items)' },
     });
   });
 

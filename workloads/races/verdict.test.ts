@@ -155,7 +155,7 @@ test.each([
   expect(judge([...passing, withReply('search', reply), withReply('confirm', reply)])).toMatchObject({
     valid: 'unknown',
     summary: `in the race “A: add | B: add”, the command add ${outcome}, which no serial order explains. If the store may abort a command because of a concurrent one, throw Aborted from the client for that error. If it must not, return the error as the reply, so that such a race fails the run`,
-    tally: { hasRaceRefusal: true },
+    tally: { unexplained: { kind: 'race-refusal' } },
     evidence: { refusal: { steps: [{ reply: '1' }, { reply: shown }], orders: { length: 2 } } },
   });
 });

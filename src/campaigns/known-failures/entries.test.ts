@@ -68,7 +68,7 @@ it('keeping a run extends the named entry, and otherwise takes an unused name', 
 const crash = { kind: 'finding', finding: 'exit', message: 'panic: hole' } as const;
 
 it('refuses an entry of a newer format', () => {
-  expect(() => readEntries(folderWith({ 'a.json': json({ schema: 3 }) }))).toThrow('a.json has format 3');
+  expect(() => readEntries(folderWith({ 'a.json': json({ schema: 4 }) }))).toThrow('a.json has format 4');
 });
 
 it.each([
@@ -95,7 +95,7 @@ it.each([
 ])('keeping %j rewrites an entry of format 1, which matches aliases until all are confirmed', (symptom, fields) => {
   const folder = folderWith({ 'a.json': json({ symptoms: [crash] }) });
   writeEntry(planEntry(folder, { tested, symptoms: [symptom] }, { name: 'a' }));
-  expect(JSON.parse(readFileSync(join(folder, 'a.json'), 'utf8'))).toEqual({ schema: 2, ...content, ...fields });
+  expect(JSON.parse(readFileSync(join(folder, 'a.json'), 'utf8'))).toEqual({ schema: 3, ...content, ...fields });
 });
 
 it('an entry applies only to its system, workload and options', () => {

@@ -46,11 +46,11 @@ it('counts the remaining seeds of an interrupted shard', () => {
 it.each([
   [
     'The environment failed: The simulation cannot run the program on n1, because it made 9 system calls without ever waiting.',
-    'Seed 3: n1 spins, in an endless loop or a busy wait.',
+    '1 of 10 seeds showed something that may be a failure.',
   ],
   [
     'The failure may be due to the simulation, which does not support splice. Test on real time with --env local.',
-    '1 of 10 seeds failed after a refused system call.',
+    '1 of 10 seeds showed something that may be a failure.',
   ],
   ['No cas swapped a value.', '9 of 10 seeds passed; the rest were inconclusive.'],
 ])('judges a shard of an older version by the wording "%s"', (reason, headline) => {
@@ -62,7 +62,7 @@ it.each([
   );
   writeFileSync(
     join(store, 'parts/old.json'),
-    JSON.stringify({ schema: 1, ...part(1, [], { totals: addUp(results) }) }),
+    JSON.stringify({ schema: 1, ...part(1, []), totals: { ...addUp(results), unexplained: undefined, undecided: [] } }),
   );
   expect(judgeExploration(readShardResult(store, 'old')!.totals, 10).outcome.headline).toBe(headline);
 });

@@ -118,11 +118,6 @@ describe('batchReport', () => {
     ]);
   });
 
-  it('names a node that spins in one of many seeds', () => {
-    const outcome = judgeStopped({ kind: 'spin', node: 'n1', message: '' });
-    expect(outcome).toMatchObject({ exitCode: 2, headline: 'Seed 3: n1 spins, in an endless loop or a busy wait.' });
-  });
-
   it('sums the results of its seeds', () => {
     expect(batchReport(addUp(seeds(4)), 4, ['kill'])).toEqual({
       schema: 1,
@@ -134,6 +129,7 @@ describe('batchReport', () => {
       leaderChanges: 12,
       proven: { kill: 8 },
       events: 400,
+      unexplained: [],
       outcome: { kind: 'valid', exitCode: 0, headline: 'All 4 seeds passed.', reasons: [] },
       failing: null,
     });
@@ -149,15 +145,23 @@ describe('batchReport', () => {
     });
   });
 
-  it('does not pass if a seed failed after a refused call', () => {
-    const reason = 'Refused.';
-    const cause = { kind: 'refused-calls', calls: ['splice'], environment: 'local' } as const;
-    const mixed = seeds(10, (seed) => (seed === 9 ? { kind: 'inconclusive', reasons: [reason], cause } : {}));
-    expect(batchReport(addUp(mixed), 10, ['kill']).outcome).toEqual({
+  it('does not pass if a seed has an unexplained observation, and names each kind once', () => {
+    const observing = (finding: string) =>
+      ({
+        kind: 'inconclusive',
+        reasons: [`A ${finding}.`],
+        symptoms: [{ kind: 'finding', finding }],
+        identity: finding,
+      }) as const;
+    const mixed = seeds(
+      20,
+      (seed) => ({ 4: observing('spin'), 6: observing('spin'), 9: observing('refusal') })[seed] ?? {},
+    );
+    expect(batchReport(addUp(mixed), 20, ['kill']).outcome).toEqual({
       kind: 'inconclusive',
       exitCode: 2,
-      headline: '1 of 10 seeds failed after a refused system call.',
-      reasons: [`Seed 9: ${reason}`],
+      headline: '3 of 20 seeds showed something that may be a failure.',
+      reasons: ['Seed 4 and 1 other: A spin.', 'Seed 9: A refusal.'],
     });
   });
 
@@ -300,19 +304,5 @@ describe('a batch of races', () => {
       reasons: [expect.stringMatching(/^Every race in which the store accepted join \(10 races\) was discarded/)],
     });
     expect(judge((seed) => ({ commandTally: tally(seed === 7 ? { join: 1 } : {}, { join: 1 }) })).exitCode).toBe(0);
-  });
-
-  it('is inconclusive if a single seed had a refusal that only a race gives', () => {
-    const refused = {
-      kind: 'inconclusive',
-      reasons: ['A 404.'],
-      commandTally: tally({}, {}, { hasRaceRefusal: true }),
-    } as const;
-    expect(judge((seed) => (seed === 7 ? refused : {}))).toEqual({
-      kind: 'inconclusive',
-      exitCode: 2,
-      headline: 'Seed 7: a race had a refusal or an error that no serial order gives.',
-      reasons: ['A 404.'],
-    });
   });
 });

@@ -35,7 +35,7 @@ it('says that a search was cut off, or that it finished no seed', async () => {
 
 it('leaves out a record of a newer format, and refuses only if there is no other', async () => {
   expect(await list([recordOf(1, [{}])], recordOf(2, [{}]))).toMatchInlineSnapshot(`
-    "1 record is left out: store/records/20270102T020000.000Z-0000.json has format 99, but this version of harness reads formats up to 2. Install a newer version.
+    "1 record is left out: store/records/20270102T020000.000Z-0000.json has format 99, but this version of harness reads formats up to 3. Install a newer version.
     1 Jan 2027, 02:00 UTC, harness test
       ✓ raft × partition   linearizability holds, seed 1"
   `);

@@ -39,7 +39,7 @@ test('past results keep the newest records that fit, and all other files', () =>
   mkdirSync(join(folder, '20200101T000000.000Z-0000.json'), { recursive: true });
   writeFileSync(join(folder, '20200102T000000.000Z-0000.json'), 'x'.repeat(50));
   writeFileSync(join(folder, 'notes.json'), 'x'.repeat(10_000));
-  const size = Buffer.byteLength(JSON.stringify({ format: 2, ...nights[0] })) + 1;
+  const size = Buffer.byteLength(JSON.stringify({ format: 3, ...nights[0] })) + 1;
   for (const night of nights) addPastResult(folder, night, 3 * size);
   expect(readRecordsIn(folder)).toEqual(nights.slice(2));
   expect(readdirSync(folder)).toContain('notes.json');

@@ -95,12 +95,12 @@ describe('a stored plan', () => {
       { kind: 'failovers', pace: 5, needsNoElection: true },
     ],
     [{ schedule }, { kind: 'schedule', schedule }],
-  ])('with %j has a fault pattern that format 2 keeps', (fields, pattern) => {
+  ])('with %j has a fault pattern that the current format keeps', (fields, pattern) => {
     write({ ...stored, plan: { ...plan, ...fields } });
     const read = readStoredPlan(folder);
     expect(read.plan.pattern).toEqual(pattern);
     write(JSON.parse(formatStoredPlan(read, folder)));
-    expect(readStoredPlan(folder)).toEqual({ ...read, format: 2 });
+    expect(readStoredPlan(folder)).toEqual({ ...read, format: 3 });
   });
 
   test('follows its schedule, and not the pattern of the run that it repeats', () => {
@@ -111,8 +111,8 @@ describe('a stored plan', () => {
   test.each([
     [
       'a newer format',
-      { ...stored, schema: 3 },
-      'has format 3, but this version of harness reads formats up to 2. Install a newer version.',
+      { ...stored, schema: 4 },
+      'has format 4, but this version of harness reads formats up to 3. Install a newer version.',
     ],
     ['no nodes', { ...stored, plan: { ...plan, nodes: [] } }, 'plan.nodes: Invalid length'],
     [
