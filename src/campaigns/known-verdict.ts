@@ -39,17 +39,19 @@ export interface Comparison {
   readonly compare: (symptoms: readonly FailureId[], workload?: string) => Pick<SeedResult, 'like' | 'unlike'>;
 }
 
-/**
- * Compares a run with the unfixed known failures, and adds `like` or `unlike` to its result. An unexplained observation
- * counts as a known failure only if that one is tolerated. Otherwise the result is unchanged.
- */
-export function withLikeness<Result extends Pick<SeedResult, 'kind' | 'symptoms' | 'workload' | 'like' | 'unlike'>>(
-  result: Result,
-  comparison: Comparison | undefined,
-): Result {
-  const compared = result.symptoms && comparison?.compare(result.symptoms, result.workload);
-  if (isFailing(result)) return { ...result, ...compared };
-  return compared?.like?.isTolerated === true ? { ...result, ...compared, kind: 'finding' } : result;
+type Compared = Pick<SeedResult, 'kind' | 'symptoms' | 'workload' | 'like' | 'unlike'>;
+
+/** Compares a run or a case with the unfixed known failures, and adds `like` or `unlike` to its result. */
+export const withLikeness = <Result extends Compared>(result: Result, comparison: Comparison | undefined): Result => ({
+  ...result,
+  ...(result.symptoms && comparison?.compare(result.symptoms, result.workload)),
+});
+
+/** Like `withLikeness`, but an unexplained observation counts as a known failure only if that failure is tolerated. */
+export function judgeByKnown<Result extends Compared>(result: Result, comparison: Comparison | undefined): Result {
+  const compared = withLikeness(result, comparison);
+  if (isFailing(result)) return compared;
+  return compared.like?.isTolerated === true ? { ...compared, kind: 'finding' } : result;
 }
 
 interface Alike extends Omit<KnownFailures, 'hasOthers'> {
@@ -102,8 +104,8 @@ export function judgeOnlyRun(
   report: Pick<RunReport, 'outcome' | 'symptoms' | 'coverage' | 'models' | 'commandTally'>,
   comparison: Comparison | undefined,
 ): RunOutcome {
-  const own: Parameters<typeof withLikeness>[0] = { kind: report.outcome.kind, symptoms: report.symptoms };
-  const { like, unlike } = withLikeness(own, comparison);
+  const own: Compared = { kind: report.outcome.kind, symptoms: report.symptoms };
+  const { like, unlike } = judgeByKnown(own, comparison);
   if (like === undefined) return { ...report.outcome, unlike };
   const entries = [{ ...like, count: 1 }];
   const untested = Number(!hasTestedOthers(report));

@@ -22,6 +22,13 @@ it('the campaigns do not import each other', () => {
   expect(crossing).toEqual([]);
 });
 
+it('only the trial calls the engine', () => {
+  const callers = references.filter(({ from, specifier }) =>
+    ['src/run/run.ts', 'src/run/record.ts'].includes(resolveTarget(from, specifier ?? '')),
+  );
+  expect(callers.map(({ from }) => from).toSorted()).toEqual(['src/campaigns/trial.ts', 'src/run/run.ts']);
+});
+
 const typeImport = (from: string, specifier: string): Reference => ({ from, specifier, kind: 'type', line: 1 });
 
 it('finds a cycle of type imports that passes through nested folders and a loose file', () => {

@@ -138,7 +138,9 @@ export function withCase({ bySeed }: CrashCases, result: SeedResult): SeedResult
   const own = bySeed.get(result.seed);
   if (own === undefined) return result;
   const { siteId: place = '', problem } = own;
-  const symptoms = result.symptoms && problem && [...result.symptoms, toDiskSymptom('failed', problem)];
+  const symptoms = isFailing(result) &&
+    result.symptoms &&
+    problem && [...result.symptoms, toDiskSymptom('failed', problem)];
   return { ...result, place, ...(symptoms && { symptoms }) };
 }
 

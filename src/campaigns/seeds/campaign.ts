@@ -9,7 +9,7 @@ import { waitingFor } from '../../core/waits.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import { faultNemesisNames } from '../../run/plan/plan.ts';
 import { note } from '../events.ts';
-import { withLikeness } from '../known-verdict.ts';
+import { judgeByKnown } from '../known-verdict.ts';
 import type { DeterminismCheck } from './determinism.ts';
 import { type Setup, planTest, runTest, savingSettings } from '../run-test.ts';
 import type { BatchReport } from './batch.ts';
@@ -153,7 +153,7 @@ async function runSimulated(
       if ((script ?? isolatedAs) !== undefined && campaign.seeds.keepGoing !== true) onComplete?.();
     },
     orderFor: campaign.firstRuns?.orderFor,
-    runSeed: async (...args) => withLikeness(await runSeed(...args), setup.comparison),
+    runSeed: async (...args) => judgeByKnown(await runSeed(...args), setup.comparison),
   });
   const totals = await runSeeds({ ...campaign.seeds, onComplete }, runners, onResult, stop, (error) =>
     note(setup.observer, `The remaining seeds could not be run. ${messageOf(error)}`),
@@ -205,7 +205,7 @@ async function runOnRealNodes(
     });
     if (run.folder !== null) folders.push(run.folder.name);
     firstError ??= run.saveError;
-    const result = withLikeness(seedResult(run, faultNemesisNames(test)), setup.comparison);
+    const result = judgeByKnown(seedResult(run, faultNemesisNames(test)), setup.comparison);
     const isFirstSeen = hasSeen(result) && !hasSeen(selected?.result ?? result);
     if (selected === null || isFirstSeen || isNewFailure(result)) selected = { result, run };
     await setup.observer.writeReports(run, seeds.count === 1 ? 'only-seed' : 'seed');

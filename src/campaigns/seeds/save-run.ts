@@ -14,6 +14,7 @@ import type { GracePeriod } from '../grace-period.ts';
 import { type Setup, planTest, runTest, saveSymptoms, savingSettings } from '../run-test.ts';
 import { type SeedResult, isFailing, isRunaway } from '../seed-result.ts';
 import type { FirstRuns } from './first-runs.ts';
+import { weigh } from '../../run/judge/evidence.ts';
 
 export interface SavedSeed {
   /** The result of the seed's first run, on which the verdict is based. */
@@ -83,7 +84,9 @@ export async function repeatRun(
     return run;
   };
   // The bug report comes first, so that the page can link to it.
-  const saved = await (isCase ? withBugReport(setup, plan, grace.abandoning, runIn) : runIn(grace.abandoning));
+  const saved = await (isCase && weigh(result) !== 'unexplained'
+    ? withBugReport(setup, plan, grace.abandoning, runIn)
+    : runIn(grace.abandoning));
   await setup.observer.writeReports(saved, role);
   return saved;
 }

@@ -113,12 +113,13 @@ export async function shrinkSimulation(options: SimulationOptions): Promise<RunP
  */
 async function shrinkLoss(
   options: SimulationOptions,
-  { changesData: _, ...anyHarm }: FailureId & { readonly kind: 'violation' },
+  failure: FailureId & { readonly kind: 'violation' },
 ): Promise<RunPlan | null> {
   const { budget } = options;
+  const { changesData: _, ...anyHarm } = failure;
   const timeUsed = (): number => budget.timeUsed() / limits.reduce;
   const quick = await reducePlan({ ...options, budget: { ...budget, timeUsed } }, anyHarm);
-  if (quick === null || matches(quick.found, options.failure, 'harm')) return quick?.plan ?? null;
+  if (quick === null || matches(quick.found, failure, 'harm')) return quick?.plan ?? null;
   // Without time for a second attempt, the run that saves the result decides whether it has kept the loss.
   return budget.timeUsed() >= 1 ? quick.plan : await shrinkPlan(options);
 }

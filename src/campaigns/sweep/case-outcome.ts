@@ -46,7 +46,9 @@ export function toCaseResult(one: PlannedCase, result: SeedResult): CaseResult {
   })();
   const excuses = result.excuses?.filter(isShownBesideOutcome) ?? [];
   const own = { ...identifyCase(one), outcome, kind, fault, text, ...(excuses.length > 0 && { excuses }) };
-  if (!isFinding(own)) return outcome === 'undecided' && result.symptoms ? { ...own, symptoms: result.symptoms } : own;
+  if (outcome === 'undecided' && result.symptoms)
+    return { ...own, symptoms: result.symptoms, identity: result.identity };
+  if (!isFinding(own)) return own;
   const symptoms = [...(outcome === 'failed' ? (result.symptoms ?? []) : []), toSymptom(own)];
   if (outcome === 'crashed' && asserted?.assertionId !== undefined) {
     const message = asserted.assertionId;

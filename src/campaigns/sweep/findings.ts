@@ -21,6 +21,7 @@ import {
   failsSweep,
   identifyFinding,
   isFinding,
+  isUnexplained,
   listFindings,
   placeOfCase,
 } from './results.ts';
@@ -50,12 +51,13 @@ export class SavedFindings implements AsyncDisposable {
   }
 
   /**
-   * If the case is the first to show its finding, starts saving the case, and returns it with `folder` set. Any other
+   * If the case is the first to show its finding or its unexplained observation, starts saving the case, and returns it with `folder` set. Any other
    * case is returned unchanged. The plan is written at once, so that the case can be replayed even if the sweep is
    * interrupted.
    */
   add(request: PlanRequest, one: CaseResult, own: SeedResult): CaseResult {
-    if (!isFinding(one) || one.isUnconfirmed === true || this.#saved.has(identifyFinding(one))) return one;
+    const isWanted = isFinding(one) || isUnexplained(one);
+    if (!isWanted || one.isUnconfirmed === true || this.#saved.has(identifyFinding(one))) return one;
     const folder = saveOnlyPlan(this.#setup, request);
     const result = { ...own, place: placeOfCase(one) };
     const saved = { first: { ...one, folder: folder.name }, request, folder, result, run: null, error: null };

@@ -16,6 +16,7 @@ import type { Scope } from '../cases/disk-cases.ts';
 import { type CaseEffect, placeOf, wholeBoot } from './network/message-target.ts';
 import type { Stage } from '../cases/case-order.ts';
 import { type UnreadConnections, listUnreadConnections } from './network/unread-connections.ts';
+import { weigh } from '../../run/judge/evidence.ts';
 
 /**
  * The possible outcomes of testing one fault in a sweep, worst first. The less obvious ones are:
@@ -146,6 +147,9 @@ const findingOutcomes: readonly CaseOutcome[] = caseOutcomes.slice(0, caseOutcom
 
 /** Whether the case may show a bug. */
 export const isFinding = (one: CaseResult): boolean => findingOutcomes.includes(one.outcome) && !isUnstarted(one);
+
+/** Whether the case has an unexplained observation. For example, a value was wrong at the deadline, but still changing. */
+export const isUnexplained = (one: CaseResult): boolean => one.outcome === 'undecided' && weigh(one) === 'unexplained';
 
 /**
  * Returns where a case's fault hit, for grouping failures: the id of a disk call site, or the two services that exchange

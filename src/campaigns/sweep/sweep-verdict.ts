@@ -9,20 +9,21 @@ import { explainLowShare } from '../seeds/batch.ts';
 import { concurrentCalls } from './network/message-target.ts';
 import { explainUntestedWrites } from './network/unread-connections.ts';
 import {
+  type CaseGroup,
   type CaseResult,
-  isMessageResult,
   type StageResult,
   type SweepResults,
-  findUnread,
-  isUnstarted,
-  type CaseGroup,
-  listFindings,
-  failsSweep,
-  sum,
   countSites,
+  failsSweep,
+  findUnread,
   hasSite,
+  identifyFinding,
+  isMessageResult,
+  isUnexplained,
+  isUnstarted,
+  listFindings,
+  sum,
 } from './results.ts';
-import { weigh } from '../../run/judge/evidence.ts';
 
 const reactions = { crashed: 'crashed', refused: 'refused to start again' };
 
@@ -110,6 +111,15 @@ function judgeCases(results: SweepResults, gap: string | undefined): RunOutcome 
 const isOpen = ({ outcome }: CaseResult): boolean => outcome === 'undecided' || outcome === 'missed';
 
 /**
+ * Whether this case alone makes the sweep inconclusive. That holds for an unexplained observation, and if the fault-free
+ * run before stages 2 and 3 is undecided, because those stages test nothing unless it passes.
+ */
+const preventsPass = (one: CaseResult): boolean =>
+  isUnexplained(one)
+    ? one.like?.isTolerated !== true
+    : one.outcome === 'undecided' && one.siteId === concurrentCalls.id;
+
+/**
  * Returns the reasons why a sweep that found no failure is inconclusive, such as too many undecided cases. An empty list
  * means that it passes. `why` is the reason why the sweep ended early, if it did.
  */
@@ -125,15 +135,9 @@ function listDoubts(results: SweepResults, why: string | undefined): readonly st
     reasons.push('In every case, a node refused to start after a fault at its first start, so no data was checked.');
   const lowShare = explainLowShare(decided, 'cases');
   if (lowShare !== undefined) reasons.push(lowShare, `Site ${open[0]?.siteId}: ${open[0]?.text}`);
-  // One undecided case is enough to make the sweep inconclusive if:
-  // - It has an unexplained observation, which may be a bug. For example, a value was wrong at the deadline, but still
-  //   changing.
-  // - It is `concurrentCalls`, the fault-free run before stages 2 and 3. Those stages test nothing unless it passes.
-  const isBlocking = (one: CaseResult): boolean =>
-    (weigh(one) === 'unexplained' && one.like?.isTolerated !== true) || one.siteId === concurrentCalls.id;
-  const blocking = cases.find((one) => one.outcome === 'undecided' && isBlocking(one));
-  if (blocking !== undefined && (lowShare === undefined || blocking !== open[0]))
-    reasons.push(`Site ${blocking.siteId}: ${blocking.text}`);
+  const blocking = Array.from(groupBy(cases.filter(preventsPass), identifyFinding).values(), ([first]) => first);
+  for (const { siteId, text, folder } of blocking.filter((one) => lowShare === undefined || one !== open[0]))
+    reasons.push(`Site ${siteId}: ${text}${folder === undefined ? '' : ` Its run is ${folder}.`}`);
   if (cases.some(({ siteId, outcome }) => siteId === concurrentCalls.id && outcome === 'failed'))
     reasons.push('The later stages did not run, because their first run has failed without a fault.');
   const messages = cases.filter(isMessageResult);

@@ -114,9 +114,6 @@ function violatesClockFreeClaim(test: Test, models: RunReport['models']): boolea
   );
 }
 
-/** Returns the name of the first anomaly that violates a claim. */
-export const findAnomaly = (incidents: readonly Incident[]): string | undefined => findViolation(incidents)?.anomaly;
-
 const findViolation = (incidents: readonly Incident[]): Incident | undefined =>
   incidents.find((one) => one.promised && one.models.length > 0);
 
