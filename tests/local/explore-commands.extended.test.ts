@@ -24,7 +24,7 @@ const explore = (project: ApiProject, flags: string, seed = 1) =>
 
 const recover = 'if (isPrimary) recover();';
 
-it('a node that loads its data late is suspected, but passes with the full waiting time', async () => {
+it('a node that loads its data late passes, because the seed waits on the same cluster', async () => {
   const late = 'setTimeout(() => (recover(), (isLoaded = true)), fs.existsSync(`${FOLDER}/log`) ? 4_000 : 0);';
   using project = copyLists(recover, `let isLoaded = false;\nif (isPrimary) ${late}`);
   // The recovery would apply a command a second time.
@@ -35,17 +35,25 @@ it('a node that loads its data late is suspected, but passes with the full waiti
     'if (!isLoaded) return void setTimeout(execute, 100, command, reply);\nconst error = apply(command);',
   );
   const { code, err } = await explore(project, '--nemesis stop --seeds 1 --nemesis-interval 0.2 --set rounds=3');
-  expect([code, err]).toEqual([0, expect.stringContaining('A failure on isolated processes was not confirmed')]);
+  expect([code, err]).toEqual([0, expect.stringContaining('1 possible failure')]);
 });
 
-it('a failure that only real nodes show is saved as a script, which a replay repeats', async () => {
+it('a failure that only real nodes show fails at first sight, and a replay repeats its seed', async () => {
   using project = copyLists(recover, `if (isPrimary && ${isSimulated}) recover();`);
   replaceText(project, 'lists.mjs', 'convergesWithin: 20', 'convergesWithin: 3');
   const { code, out } = await explore(project, '--nemesis stop --seeds 1 --set burst=20');
   expect([code, out]).toEqual([1, expect.stringContaining('data changed')]);
   const { plan } = JSON.parse(readFileSync(project.path('store/latest/test.json'), 'utf8'));
-  expect(plan).toMatchObject({ environment: 'local', pattern: { kind: 'script' } });
+  expect(plan).toMatchObject({ environment: 'local', seed: 1 });
   expect(await project.harness('replay', 'store/latest')).toMatchObject({ code: 1 });
+});
+
+it('a simulation of the same seed ends the wait for data that stays lost', async () => {
+  using project = copyLists(recover, '');
+  replaceText(project, 'lists.mjs', 'convergesWithin: 20', 'convergesWithin: 900');
+  const { code, out } = await explore(project, '--nemesis stop --seeds 1 --set burst=20');
+  expect([code, out]).toEqual([1, expect.stringContaining('data changed')]);
+  expect(JSON.parse(readFileSync(project.path('store/latest/test.json'), 'utf8')).plan.environment).toBe('sim');
 });
 
 it('a store that does not start in simulation is searched on isolated processes', async () => {

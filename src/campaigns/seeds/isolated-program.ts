@@ -99,7 +99,9 @@ async function serve(id: number, job: IsolatedJob): Promise<void> {
   const { signal } = controllers.getOrInsert(id, new AbortController());
   const send: Send = (body) => void sendMessage({ id, body });
   pending.add(send);
-  send(await answerJob<unknown>(() => ('trial' in job ? runCandidate(job.trial, job.images) : runSeed(job, send, signal))));
+  send(
+    await answerJob<unknown>(() => ('trial' in job ? runCandidate(job.trial, job.images) : runSeed(job, send, signal))),
+  );
   pending.delete(send);
   controllers.delete(id);
 }
