@@ -58,8 +58,8 @@ it('a simulation of the same seed ends the wait for data that stays lost', async
 
 it('a store that does not start in simulation is searched on isolated processes', async () => {
   using project = copyLists(recover, `if (${isSimulated}) process.exit(3);\n${recover}`);
-  // This seed draws power losses, which need the simulation.
-  const { code, err } = await explore(project, '--seeds 1 --set rounds=4', 26);
+  // This seed keeps its power losses, which need the simulation.
+  const { code, err } = await explore(project, '--seeds 1 --set rounds=4', 92);
   expect([code, err]).toEqual([0, expect.stringContaining('goes on with isolated processes only')]);
 });
 
@@ -86,7 +86,7 @@ it('a generator that never returns ends a search on isolated processes too', asy
     'return () => { for (;;); };',
   );
   const { code, err } = await explore(project, '--nemesis stop --seeds 1');
-  expect([code, err]).toEqual([254, expect.stringContaining('did not return')]);
+  expect([code, err]).toEqual([254, expect.stringContaining('blocked the event loop')]);
 });
 
 /** Returns a store whose commands take longer on more data, and which runs `action` in place of a sort if `condition` holds. */

@@ -57,7 +57,8 @@ export function judgeSilence(
 
   const dumps = earlier.filter(({ f, type }) => f === readDump && type === 'ok');
   const { givesUpAfter, known } = (dumps[0]?.input ?? {}) as Partial<DumpRequest>;
-  const isPreliminary = (givesUpAfter ?? known) !== undefined;
+  // A run with a crash fails without a second run, so its hang must be proven here.
+  const isPreliminary = (givesUpAfter ?? known) !== undefined && run.findingAt === undefined;
   if (!run.isScript) return as(isPreliminary ? 'hang' : 'possible-hang');
   const dump = dumps.at(-1);
   if (dump === undefined || dump !== earlier.at(-1) || run.faults.length > 0) return as('possible-hang');

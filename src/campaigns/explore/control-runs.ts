@@ -140,8 +140,8 @@ export class ControlRuns {
   }
 
   /**
-   * Runs `script` in simulation if possible. If that shows no failure, runs it on isolated
-   * processes while no other seed runs. Returns the last result, but prefers a simulated pass to an inconclusive run.
+   * Runs `script` in simulation if possible. If that shows no failure, runs it on isolated processes while no other seed
+   * runs. Returns the last result, but prefers a simulated pass to an inconclusive run.
    */
   async #repeat({ request: first, isolation, mayDrop }: IsolatedRun, script: Script, run: Run): Promise<PlacedResult> {
     const used = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];

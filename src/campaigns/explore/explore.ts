@@ -173,13 +173,9 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
   let times = readTimes();
   let { coveredCases } = state.work;
   let stoppedSeeds = 0;
-  const saveProgress = (totals: SeedTotals): void => {
-    // `--resume` assumes that the finished seeds are consecutive, so normally save only if they are. A failure on
-    // isolated processes aborts all other seeds, which can leave a gap. Save anyway, because the failure might not recur.
-    const hasEnded = source.isolates !== undefined && seeds.keepGoing !== true && totals.failures.length > 0;
-    if (hasEnded || isConsecutive(totals, seeds.first))
-      checkpoint?.update({ memory: state.memory, work: { totals, coveredCases, ...readTimes() } });
-  };
+  const saveProgress = saveTotals(search, (totals) =>
+    checkpoint?.update({ memory: state.memory, work: { totals, coveredCases, ...readTimes() } }),
+  );
   const campaign: Campaign<Exploration> = {
     seeds: { ...seeds, onDropped: saveProgress },
     requestFor: source.requestFor,
@@ -241,11 +237,25 @@ function startDeadline(search: Search, { isOutOfTime }: Seeds): Deadline | undef
 }
 
 /**
- * Whether the totals have no gap between the seed `first` and their highest seed. Ctrl-C can leave a gap: it may abort
- * seed 5 after seed 7 has failed and been counted. A checkpoint of such totals would make `--resume` skip seed 5.
+ * Returns a function that receives the totals after each seed, and passes those that `--resume` can continue from to `save`.
+ *
+ * Ctrl-C can leave a gap: it may abort seed 5 after seed 7 has seen a possible failure. A simulated seed 7 sees it again
+ * after `--resume`, so such totals are not saved. On isolated processes it might not, so they are saved, and list seed 5 as
+ * dropped, which makes `--resume` run it.
  */
-const isConsecutive = ({ last, count, dropped = [] }: SeedTotals, first: number): boolean =>
-  Math.max(last, ...dropped) === first + count + dropped.length - 1;
+function saveTotals({ options, range, state, seeds }: Search, save: (totals: SeedTotals) => void) {
+  const findNext = ({ count, last, dropped = [] }: SeedTotals): number =>
+    Math.max(count === 0 ? range.first - 1 : last, ...dropped) + 1;
+  const aborted: number[] = [];
+  let next = findNext(state.work.totals);
+  return (totals: SeedTotals): void => {
+    for (const end = findNext(totals); next < end; next++) if (next < end - 1) aborted.push(next);
+    const hasEnded = options.keepGoing !== true && totals.failures.length > 0;
+    if (aborted.length === 0) save(totals);
+    else if (seeds.isolates !== undefined)
+      save(hasEnded ? totals : { ...totals, dropped: [...(totals.dropped ?? []), ...aborted] });
+  };
+}
 
 function reportRunning({ running }: SeedPool, source: SeedSource, seeds: Seeds, { emit }: Observer): Disposable {
   return setInterval(() => {

@@ -12,12 +12,13 @@ import type { RunSize } from '../../report/shrinkage.ts';
 import type { RunPlan } from '../../run/plan/plan.ts';
 import { type Action, type CallAction, faultsIn } from '../../run/plan/script.ts';
 import { type Candidate, removeFaults, removeNode, withScript } from '../trials/edits.ts';
-import type { RunTrial } from '../trials/candidate.ts';
+import { type RunTrial, withVerdict } from '../trials/candidate.ts';
 import { commands, keepLastCommands, laterDumps, listUnrelatedCommands, simplifyCommands } from './command-passes.ts';
 import { removeChunks, removeEach, tryEach } from './delta-debugging.ts';
 import { faults } from './passes.ts';
 import { type Budget, Search, Trials, candidatePlan, withoutRepeats } from './search.ts';
 import type { FailureId } from '../../report/failure-id.ts';
+import { repeat, untilRecurred } from '../trials/repeats.ts';
 
 export interface SequenceProblem {
   /** The plan that all trials share. Each trial replaces its nodes and its script. */
@@ -237,10 +238,11 @@ const repeating =
   (runner: RunTrial, attempts: number): RunTrial =>
   async (request) => {
     let work = 0;
-    for (let attempt = 0; attempt < attempts; attempt++) {
+    const runOnce = async () => {
       const result = await runner(request);
       work += result.work;
-      if (result.failed !== null) return { ...result, work };
-    }
-    return { steps: 0, work, failed: null };
+      return withVerdict(result);
+    };
+    const { first } = await repeat(runOnce, untilRecurred(attempts));
+    return { steps: 0, failed: null, ...first.recurred, work };
   };

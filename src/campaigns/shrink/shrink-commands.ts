@@ -22,7 +22,7 @@ import { note } from '../events.ts';
 import { type Waits, lengthen, measureWaits } from '../trials/brief-calls.ts';
 import { type Candidate, scriptedPlan } from '../trials/edits.ts';
 import { countNeededPasses } from '../trials/real-script.ts';
-import { findFailureEnd, withOwnNemeses } from '../trials/candidate.ts';
+import { findFailureEnd, withOwnNemeses, withVerdict } from '../trials/candidate.ts';
 import type { RunTrial } from '../trials/candidate.ts';
 import { shrinkingOf } from './load-shrinking.ts';
 import { type Place, Places } from './places.ts';
@@ -258,8 +258,8 @@ class CommandShrinker {
     const runTrial = this.#createRunner(place, ended);
     note(observer, `The shrunk commands do not fail in simulation. Measuring how often they fail ${place.label}.`);
     const runOnce = async () => {
-      const { failed } = await runTrial({ plan, failure });
-      return ended.aborted ? null : ({ verdict: failed === null ? 'passed' : 'recurred' } as const);
+      const result = await runTrial({ plan, failure });
+      return ended.aborted ? null : withVerdict(result);
     };
     const { counts } = await repeat(
       runOnce,

@@ -20,7 +20,7 @@ import { type Waits, withWaits } from './brief-calls.ts';
 import { type Alignment, ElectionAlignment } from './election-alignment.ts';
 import { findEventTime, isEvent, isStall } from './failure.ts';
 import { measureWork } from './work.ts';
-import { runTrial, unsavedLimits } from '../trial.ts';
+import { type Trial, runTrial, unsavedLimits } from '../trial.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import type { FailureId } from '../../report/failure-id.ts';
 
@@ -86,6 +86,12 @@ export interface FailedTrial {
 export type CallRole = 'evidence' | 'effect' | 'inert';
 
 export type RunTrial = (request: TrialRequest) => Promise<TrialResult>;
+
+/** Adds the verdict that `repeat` counts. Shrinking does not tell a pass from any other run without the failure. */
+export const withVerdict = (result: TrialResult): TrialResult & Pick<Trial, 'verdict'> => ({
+  ...result,
+  verdict: result.failed === null ? 'passed' : 'recurred',
+});
 
 /** The check limits of a trial. They are tight, because a candidate that takes long to check is no improvement. */
 export const trialLimits: CheckLimits = { ...unsavedLimits, milliseconds: 10_000 };

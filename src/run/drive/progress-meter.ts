@@ -9,9 +9,15 @@ import type { Pending, Progress } from './progress.ts';
 import { loadOf } from '../plan/load.ts';
 import { nameDifference } from './pending-difference.ts';
 import { type DumpRequest, readDump } from '../../core/store-commands.ts';
+import { isRaceCommand, maxRaceSeconds } from '../../core/race.ts';
+import type { Call } from '../../protocol/client.ts';
 
 /** A missing reply or a difference between dumps counts as pending once it has lasted this long without a fault. */
 const minPendingTime = seconds(2);
+
+/** Returns the nanoseconds that a call of the workload `commands` or `races` takes by design. */
+const usualTime = ({ f, value }: Call): number =>
+  f === readDump ? (value as DumpRequest).settlesFor : isRaceCommand(value) ? seconds(maxRaceSeconds(value)) : 0;
 
 export class ProgressMeter {
   /** When the last successful operation completed. Before any success, it is the time of the first completion. */
@@ -62,8 +68,7 @@ export class ProgressMeter {
     const waited = now - Math.max(this.#lastCompletion, this.#lastFault) - minPendingTime;
     if (object !== undefined)
       return waited < 0 ? undefined : { text: `a difference in ${nameDifference(object)}`, object };
-    const settling = call.f === readDump ? (call.value as DumpRequest).settlesFor : 0;
-    return waited < settling ? undefined : { text: 'a call without a reply' };
+    return waited < usualTime(call) ? undefined : { text: 'a call without a reply' };
   }
 
   /**
