@@ -31,15 +31,7 @@ async function longRun(): Promise<FinishedRun> {
   const request = { system: 'raft', nemesis: ['partition', 'kill'], seed: 1, ...load };
   const test = expand(request, { ...environment, reason: '' }, { systems, workloads, nemeses });
   const signal = new AbortController().signal;
-  return runTrial({
-    test,
-    environment,
-    resultsFolder: null,
-    version: '',
-    program: '',
-    limits: defaultCheckLimits,
-    signal,
-  });
+  return runTrial({ test, environment, limits: defaultCheckLimits, signal });
 }
 
 interface Opening {

@@ -23,7 +23,7 @@ export async function realtimeFigure(): Promise<Figure> {
     const load = { nodeCount: 5, concurrency: '10', rate: 50, timeLimit: virtualSeconds, set: { heartbeat: 100 } };
     const request = { system: 'raft', nemesis: ['partition', 'kill'], seed, ...load };
     const test = expand(request, choice, { systems, workloads, nemeses });
-    const settings = { test, environment, resultsFolder: null, version: '', program: '', limits, signal };
+    const settings = { test, environment, limits, signal };
     const { report } = await runTrial(settings);
     if (report.outcome.exitCode !== 0) throw new Error(`Seed ${seed}: ${report.outcome.headline}`);
   };

@@ -52,7 +52,7 @@ export async function reportShrunkCase(setup: Setup, shrunk: FinishedRun, signal
     using grace = new GracePeriod(signal, test.system);
     const calls: TimedCall[] = [];
     const environment = listening(grace.abandoning, () => ({ onCall: (call) => calls.push(call) }));
-    await runTrial({ test, environment, signal: new AbortController().signal });
+    await runTrial({ test, environment });
     return calls;
   });
 }

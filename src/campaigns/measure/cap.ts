@@ -136,9 +136,6 @@ const execute = ({ environment, signal }: MeasurePlan, test: Test): Promise<Fini
   runTrial({
     test,
     environment: withConfinedClients(environment),
-    resultsFolder: null,
-    version: '',
-    program: '',
     limits: { ...defaultCheckLimits, workers: 0 },
     signal,
   });

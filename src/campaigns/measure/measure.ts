@@ -161,7 +161,7 @@ function runOne(
   const nemeses = nemesis === null ? catalogue.nemeses : { [nemesis.name]: nemesis };
   const test = expand(request, { ...environment, reason }, { ...catalogue, nemeses });
   const limits = { ...defaultCheckLimits, workers: 0 };
-  return runTrial({ test, environment, resultsFolder: null, version: '', program: '', limits, signal });
+  return runTrial({ test, environment, limits, signal });
 }
 
 /**

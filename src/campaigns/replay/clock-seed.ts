@@ -7,7 +7,6 @@ import { type Duration, nanoseconds } from '../../core/time.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
-import { savingSettings } from '../run-test.ts';
 import { runTrial } from '../trial.ts';
 
 /**
@@ -24,8 +23,7 @@ const timingOf = ({ report, history }: FinishedRun): string =>
 export async function dependsOnClockReads(test: Test, finished: FinishedRun, signal: AbortSignal): Promise<boolean> {
   const repeats = async (wallShift: Duration): Promise<boolean> => {
     const environment = simulation({ wallShift, cutOff: signal });
-    const settings = { ...savingSettings({ store: '' }), resultsFolder: null, test, environment, signal };
-    return timingOf(await runTrial(settings)) === timingOf(finished);
+    return timingOf(await runTrial({ test, environment, signal })) === timingOf(finished);
   };
   return !(await repeats(nanoseconds(1000))) && (await repeats(nanoseconds(0))) && !signal.aborted;
 }

@@ -23,7 +23,6 @@ import { quote } from '../../run/plan/command.ts';
 import type { Test } from '../../run/plan/plan.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import type { DebugOptions } from '../options.ts';
-import { savingSettings } from '../run-test.ts';
 import { type SavedRun, resolveSaved } from '../saved-runs/saved-run.ts';
 import { runTrial } from '../trial.ts';
 
@@ -80,7 +79,7 @@ export async function saveCore(
   const nodes = line === undefined ? named.slice(0, 1) : named.length > 0 ? named : test.plan.nodes;
   const at = instant(step?.at ?? Math.round((options.at ?? 0) * 1e9));
   const repeat = (repeated: Test, environment: Environment): Promise<FinishedRun> =>
-    runTrial({ ...savingSettings({ store: '' }), resultsFolder: null, test: repeated, environment, signal });
+    runTrial({ test: repeated, environment, signal });
   const unoptimized = await buildUnoptimized(test);
   const trace = unoptimized && (await repeat(unoptimized, simulation({ abandon: signal }))).report.trace;
   const isSame = trace?.hash === report.trace?.hash;

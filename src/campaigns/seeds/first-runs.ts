@@ -1,12 +1,12 @@
 /**
  * Saves the first run of a store's seed, so that a failure need not run again for its report. A worker thread records
- * each seed in a temporary folder, and deletes it unless the seed fails or has an unexplained observation. The campaign keeps
- * only a few of those.
+ * each seed in a temporary folder, and deletes it unless the seed fails or has an unexplained observation. The
+ * campaign keeps only a few of those.
  */
 import { existsSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
-import { ignoreErrors } from '../../core/errors.ts';
+import { BlockedError, ignoreErrors } from '../../core/errors.ts';
 import { inResultsFolder } from '../../core/machine-error.ts';
 import type { FinishedRun } from '../../run/finish.ts';
 import { learnSecrets } from '../../run/setup/learn-secrets.ts';
@@ -51,7 +51,10 @@ const isWorthKeeping = (result: SeedResult, kept: ReadonlySet<string>): boolean 
  * seed without a recording.
  */
 export async function recordFirstRun(order: RecordingOptions, unsaved: RunSettings): Promise<FinishedRun> {
-  const finished = await runInFolder(order, unsaved).catch(() => null);
+  const finished = await runInFolder(order, unsaved).catch((error: unknown) =>
+    // This error withholds a verdict, and a second run must not replace it with a pass.
+    error instanceof BlockedError ? Promise.reject(error) : null,
+  );
   // Passwords must not reach the disk. The main thread looks them up again.
   const stored = { ...finished, folder: null, passwords: undefined };
   if (finished?.folder == null || finished.saveError !== null) removeFolder(order.path);
