@@ -24,6 +24,7 @@ install_tools() {
   wanted+=(etcd-server redis-server redis-sentinel nats-server postgresql zookeeper default-jre-headless)
   wanted+=(mariadb-server galera-4 rsync pgbouncer openssl python3 sqlite3)
   wanted+=(golang-github-hashicorp-raft-dev golang-github-hashicorp-raft-boltdb-dev)
+  wanted+=(shellcheck)
   # Minimal systems lack ps and mkfs.ext4.
   wanted+=(procps e2fsprogs)
   has go || wanted+=(golang-go)

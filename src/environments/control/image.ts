@@ -27,6 +27,7 @@ const ownFiles = {
   'dist/src/core': /\.js$/,
   'dist/src/environments': /\.js$/,
   'src/environments/supervisor/native': /\.[ch]$/,
+  'systems/clients/scripts': /\.(?:sh|js)$/,
 };
 
 const canvasPackage = '@napi-rs/canvas';

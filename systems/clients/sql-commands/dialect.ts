@@ -86,15 +86,12 @@ export interface RaceDialect {
   readonly maintenance: readonly string[];
   /** The schema changes that this engine supports in addition to the generator's portable ones. */
   readonly schemaChanges: readonly Statement[];
-  readonly driver: RaceDriver;
+  /**
+   * `program` is the module in `scripts/` with which a bug report's script repeats a race. `doubt` says why the script may
+   * miss the bug. If it is set, the script never reports that the bug is absent.
+   */
+  readonly driver: { readonly program: `${string}.js`; readonly doubt?: string };
 }
-
-/**
- * Returns the JavaScript with which a bug report's script connects to the engine. `connect` must define
- * `async function connect()`, which opens a connection and returns a function like `SqlEngine.querySession`. `doubt` says
- * why the script may miss the bug. If it is set, the script never reports that the bug is absent.
- */
-export type RaceDriver = (statements: readonly string[]) => { readonly connect: string; readonly doubt?: string };
 
 /** An SQL constraint on one column. `references` is a foreign key to `t (id)`. */
 export type Constraint = {

@@ -1,74 +1,11 @@
 /** Writes a shell script that repeats a failure with only the engine's own programs. */
 import type { CommandFailure } from '../../../src/core/command-steps.ts';
+import { readScript } from '../read-script.ts';
 import { type ActiveStep, writeJudgingScript } from '../judging-script.ts';
 import { quoteText } from '../shell-text.ts';
 import { type SqlCommand, listStatements } from './command.ts';
 import type { SqlDialect } from './dialect.ts';
 import { mayReachOutside } from './file.ts';
-
-/**
- * The shell functions that send SQL. All commands use one connection, as in the original run. A single client process
- * reads them from a named pipe, which the script holds open as file descriptor 4.
- */
-const sessionFunctions = String.raw`open_pipe() { exec 4>&-; rm -f "$dir/input"; mkfifo "$dir/input" && exec 4<>"$dir/input" || exit; }
-has_answered() { tail -c "+$offset" "$output" | grep -aq "end of reply $offset\." || has_ended "$session"; }
-# exchange SQL sends statements on the connection, and saves their output as the answer.
-exchange() {
-  offset=$(($(wc -c <"$output") + 1))
-  { printf "%s\n$end_mark\n" "$1" "end of reply $offset." 2>/dev/null 3>&- 4>&- & } >"$dir/input"
-  retry has_answered || undecided "a statement had no reply after $WAIT s."
-  tail -c "+$offset" "$output" >"$dir/received"
-  grep -av 'end of reply [0-9]*\.' "$dir/received" >"$dir/answer"
-  check_answer && ! cmp -s "$dir/received" "$dir/answer"
-}
-# send STATEMENT... stops at the first error.
-send() {
-  connect
-  for statement; do
-    printf '%.200s\n' "> $statement" >&3
-    exchange "$statement" || { cat "$dir/answer"; return 1; }
-  done
-  echo ok
-}
-# transaction BEGIN END STATEMENT... goes to the end after an error, and rolls back if it cannot begin or end.
-transaction() {
-  begin=$1 end=$2; shift 2
-  send "$begin" && { send "$@"; send "$end"; } || send 'ROLLBACK;'
-}
-# ask_each NODE QUERY runs the statements that a query returns.
-ask_each() { ask "$1" "$2" && ask "$1" "$(sed "s/^'\(.*\)'$/\1/" "$dir/answer")"; }`;
-
-const embeddedFunctions = String.raw`output=$dir/$first.log
-# The engine's shell is the node. It closes the database at the end of its input, and exits with 1 after any error.
-before_start() { open_pipe; printf '%s\n' "$opening" >&4; }
-send_signal() { if [ "$1" = TERM ]; then exec 4>&-; else kill "-$1" "$2"; fi; }
-clean_exits='0 1'
-is_listening() { false; }
-connect() { session=$(cat "$dir/$first.pid") || undecided 'the database is closed.'; : >>"$output"; }
-ask() { connect; exchange "$2"; }
-is_ready() {
-  if [ -s "$dir/db" ]; then ask "$1" 'SELECT count(*) FROM sqlite_master;'; else ask "$1" 'SELECT 1;'; fi ||
-    { check_running; report_exit "$1" 'cannot read its database'; }
-}
-has_caught_up() { :; }`;
-
-const serverFunctions = String.raw`output=$dir/session.log session=
-connect() {
-  [ -z "$session" ] || has_ended "$session" || [ "$server_pid" != "$(cat "$dir/$first.pid" 2>/dev/null)" ] || return 0
-  server_pid=$(cat "$dir/$first.pid" 2>/dev/null)
-  open_pipe
-  : >>"$output"
-  client "$first" <"$dir/input" >>"$output" 2>&1 3>&- 4>&- &
-  session=$!
-}
-# ask NODE SQL uses a new connection.
-ask() {
-  printf '%s\n' "$2" | client "$1" timeout "$WAIT" >"$dir/answer" 2>&1
-  status=$?
-  [ $status != 124 ] || { check_running; undecided "$1 did not answer within $WAIT s."; }
-  check_answer && [ $status = 0 ]
-}
-is_ready() { ask "$1" 'SELECT 1;'; }`;
 
 /** Returns a regex for the start of an error message, with wildcards for its numbers and paths, which vary between runs. */
 const toPattern = (error: string): string =>
@@ -135,16 +72,12 @@ function formatStep(step: ActiveStep<SqlCommand>, dialect: SqlDialect): readonly
 
 const unreadable = 'it cannot read the data that differed';
 
-const refusal = `#!/bin/sh
-echo 'This script cannot tell whether the bug shows: a statement may reach outside the database. Run the steps by hand.' >&2
-exit 125`;
-
 /** `raceJudge` defines the shell function `judge_race`, which then runs after the steps. */
 export function writeScript(failure: CommandFailure<SqlCommand>, dialect: SqlDialect, raceJudge?: string): string {
   const { object, facet, objectType, rule } = failure;
   const { shell } = dialect;
   const statements = failure.steps.flatMap((step) => (step.type === 'command' ? listStatements(step.command) : []));
-  if (statements.some((sql) => mayReachOutside(terminate(sql, dialect), dialect))) return refusal;
+  if (statements.some((sql) => mayReachOutside(terminate(sql, dialect), dialect))) return readScript('sql-refusal.sh');
   const query = object === undefined ? undefined : shell.read(object, facet, objectType);
   const integrity = rule === 'verify' || rule === 'internal' ? shell.integrity : undefined;
   return writeJudgingScript(failure, {
@@ -152,8 +85,8 @@ export function writeScript(failure: CommandFailure<SqlCommand>, dialect: SqlDia
       ...(raceJudge === undefined ? [] : [raceJudge]),
       shell.define(failure),
       `error=${quoteText(shell.error)} end_mark=${quoteText(shell.endMark)}`,
-      sessionFunctions,
-      shell.isEmbedded ? embeddedFunctions : serverFunctions,
+      readScript('sql-session.sh'),
+      readScript(shell.isEmbedded ? 'sql-embedded.sh' : 'sql-server.sh'),
       formatAnswerCheck(failure, dialect),
       formatData(query, dialect),
       ...(integrity === undefined

@@ -4,7 +4,6 @@ import { type Reader, type SqlDialect, type SqlShell, extendGrammar } from '../d
 import { collectFacets, filterFacets, readCatalogs, readRows } from '../dumps.ts';
 import { commonGrammar, postgresLikeGrammar, richTypeGrammar } from './common-grammar.ts';
 import { defineEmbeddedShell } from './embedded-shell.ts';
-import { duckdbDriver } from './race-drivers.ts';
 import { onConflictClauses, postgresLikeChanges } from './race-statements.ts';
 
 const grammar = extendGrammar(commonGrammar, postgresLikeGrammar, richTypeGrammar, {
@@ -114,6 +113,6 @@ export const duckdb: SqlDialect = {
     upserts: onConflictClauses,
     maintenance: ['CHECKPOINT', 'CHECKPOINT', 'VACUUM ANALYZE t'],
     schemaChanges: postgresLikeChanges,
-    driver: duckdbDriver,
+    driver: { program: 'duckdb-race.js' },
   },
 };

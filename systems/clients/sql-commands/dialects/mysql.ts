@@ -7,7 +7,6 @@ import { type Reader, type SqlDialect, type SqlShell, extendGrammar } from '../d
 import { collectFacets, filterFacets, readRows } from '../dumps.ts';
 import { commonGrammar, savepointGrammar } from './common-grammar.ts';
 import { defineMysqlShell } from './mysql-shell.ts';
-import { mysqlDriver } from './race-drivers.ts';
 
 /** A schema change commits the open transaction, so it is never a `step`. Galera needs a primary key in every table. */
 const grammar = extendGrammar(commonGrammar, savepointGrammar, {
@@ -207,6 +206,6 @@ export const mysql: SqlDialect = {
     upserts: ['ON DUPLICATE KEY UPDATE b = b + 1'],
     maintenance: ['OPTIMIZE TABLE t', 'ALTER TABLE t FORCE', 'ANALYZE TABLE t'],
     schemaChanges: [{ sql: 'DROP INDEX i ON t' }, { sql: 'ALTER TABLE t MODIFY b BIGINT' }],
-    driver: mysqlDriver,
+    driver: { program: 'mysql-race.js' },
   },
 };

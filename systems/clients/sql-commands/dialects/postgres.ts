@@ -3,7 +3,6 @@ import { type Reader, type SqlDialect, extendGrammar } from '../dialect.ts';
 import { commonGrammar, postgresLikeGrammar, richTypeGrammar, savepointGrammar } from './common-grammar.ts';
 import { amcheckQueries, amcheckSetup, dump, relations } from './postgres-dump.ts';
 import { postgresShell } from './postgres-shell.ts';
-import { postgresDriver } from './race-drivers.ts';
 import { onConflictClauses, postgresLikeChanges } from './race-statements.ts';
 
 const grammar = extendGrammar(commonGrammar, postgresLikeGrammar, richTypeGrammar, savepointGrammar, {
@@ -111,6 +110,6 @@ export const postgres: SqlDialect = {
     upserts: onConflictClauses,
     maintenance: ['VACUUM t', 'VACUUM FULL t', 'REINDEX TABLE t', 'ANALYZE t'],
     schemaChanges: postgresLikeChanges,
-    driver: postgresDriver,
+    driver: { program: 'postgres-race.js' },
   },
 };

@@ -11,7 +11,6 @@ import {
 import { collectFacets, quoteName, quoteString, readRows } from '../dumps.ts';
 import { commonGrammar, postgresLikeGrammar, savepointGrammar } from './common-grammar.ts';
 import { defineEmbeddedShell } from './embedded-shell.ts';
-import { sqliteDriver, tursoDriver } from './race-drivers.ts';
 import { dropIndex, onConflictClauses } from './race-statements.ts';
 
 /** The conflict clause FAIL is missing, because it keeps the rows that a rejected statement has already changed. */
@@ -213,7 +212,10 @@ const races: RaceDialect = {
   upserts: onConflictClauses,
   maintenance: ['PRAGMA wal_checkpoint(TRUNCATE)', 'PRAGMA wal_checkpoint(PASSIVE)', 'VACUUM', 'ANALYZE'],
   schemaChanges: [dropIndex],
-  driver: sqliteDriver,
+  driver: {
+    program: 'sqlite-race.js',
+    doubt: 'The SQLite that is part of Node may be another version than the tested one.',
+  },
 };
 
 export const sqlite: SqlDialect = {
@@ -255,6 +257,6 @@ export const turso: SqlDialect = {
       ),
     modeQuery: 'PRAGMA journal_mode',
     beginByMode: { mvcc: 'BEGIN CONCURRENT' },
-    driver: tursoDriver,
+    driver: { program: 'turso-race.js' },
   },
 };
