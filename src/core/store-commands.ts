@@ -92,7 +92,7 @@ export const mayBeSlow = ({ mayBeSlow: own = false }: CommandSyntax, command: Js
 export interface CommandSupport {
   /** The hooks that need no connection. Their generator has a timeout, which costs a watchdog thread for each command. */
   readonly syntax: CommandSyntax;
-  /** The generator without the timeout, for use in a child process that is killed anyway if it stops responding. */
+  /** The generator without the timeout, for a run on real time, which ends anyway if the generator blocks. */
   readonly unguardedGenerator: CommandSyntax['generator'];
   /** The same two fields for the workload `races`. Missing if the definition has no `reset`. */
   readonly races?: {
