@@ -6,7 +6,7 @@ import type { RunPlan, Test } from '../../src/run/plan/plan.ts';
 import { catalogue } from '../../src/catalogue/built-in.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { shrinkSimulation } from '../../src/campaigns/shrink/shrink-simulation.ts';
-import { type RunTrial, tryCandidate } from '../../src/campaigns/trials/candidate.ts';
+import { type TrialRunner, tryCandidate } from '../../src/campaigns/trials/candidate.ts';
 import { type Trial, runTrial } from '../../src/campaigns/trial.ts';
 import { findFailure } from '../../src/run/facts/failure-identity.ts';
 
@@ -33,7 +33,7 @@ export function startCpuClock(): () => number {
 export const simulate = (test: Test, environment: Environment = simulation()): Promise<Trial> =>
   runTrial({ test, environment });
 
-const inProcess: RunTrial = (request) =>
+const inProcess: TrialRunner = (request) =>
   tryCandidate(
     request,
     simulation(request.stormLimit === undefined ? {} : { stormLimit: request.stormLimit }),

@@ -47,11 +47,14 @@ export const withLikeness = <Result extends Compared>(result: Result, comparison
   ...(result.symptoms && comparison?.compare(result.symptoms, result.workload)),
 });
 
-/** Like `withLikeness`, but an unexplained observation counts as a known failure only if that failure is tolerated. */
+/**
+ * Like `withLikeness` for a failed run. A run with unexplained observations becomes a tolerated `finding` if a tolerated
+ * entry covers each of them, and is otherwise returned unchanged.
+ */
 export function judgeByKnown<Result extends Compared>(result: Result, comparison: Comparison | undefined): Result {
-  const compared = withLikeness(result, comparison);
-  if (isFailing(result)) return compared;
-  return compared.like?.isTolerated === true ? { ...compared, kind: 'finding' } : result;
+  if (isFailing(result)) return withLikeness(result, comparison);
+  const likes = result.symptoms?.map((one) => comparison?.compare([one], result.workload).like);
+  return likes?.every((like) => like?.isTolerated) === true ? { ...result, kind: 'finding', like: likes[0] } : result;
 }
 
 interface Alike extends Omit<KnownFailures, 'hasOthers'> {

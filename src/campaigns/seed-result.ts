@@ -108,6 +108,15 @@ export const isNewFailure = (result: SeedResult): boolean =>
 /** Whether the seed has an unexplained observation, or has failed in a way that matches no known failure. */
 export const isNew = (result: SeedResult): boolean => (isFailing(result) ? isNewFailure(result) : hasSeen(result));
 
+/** What a seed may show, from the least to the most important for the verdict of its command. */
+export const ranks = { nothing: 0, tolerated: 1, unexplained: 2, knownFailure: 3, newFailure: 4 } as const;
+
+export function rankResult(result: SeedResult): number {
+  if (isNewFailure(result)) return ranks.newFailure;
+  if (isFailing(result)) return result.like?.isTolerated === true ? ranks.tolerated : ranks.knownFailure;
+  return hasSeen(result) ? ranks.unexplained : ranks.nothing;
+}
+
 /** Whether a limit on CPU time or memory ended the run. Its last step then varies, so traces cannot be compared. */
 export const isRunaway = ({ findings }: Pick<SeedResult, 'findings'>): boolean => findings.includes('runaway');
 
@@ -188,13 +197,20 @@ export const undecidedResult = (seed: number, reason: string): SeedResult => ({
   compared: false,
 });
 
-/** Returns the result of a seed that the user interrupted while it was deciding `suspicion`, which is a noun phrase. */
-export const interruptedResult = (seed: number, suspicion: string): SeedResult => ({
-  ...undecidedResult(seed, `The search was interrupted before it could judge ${suspicion}.`),
-  symptoms: [toObservation('interrupted')],
-  // Each interrupted seed is named, because nothing shows that they have seen the same thing.
-  identity: `interrupted ${seed}`,
+/** Returns the result of a seed that has no usable run, but has an unexplained observation of the kind `finding`. */
+export const unexplainedResult = (seed: number, finding: string, reason: string): SeedResult => ({
+  ...undecidedResult(seed, reason),
+  symptoms: [toObservation(finding)],
+  // Do not group such seeds, because their observations may differ.
+  identity: `${finding} ${seed}`,
 });
+
+/** Returns the result of a seed that the user interrupted while it was checking `suspicion`, which is a noun phrase. */
+export const interruptedResult = (seed: number, suspicion: string): SeedResult =>
+  unexplainedResult(seed, 'interrupted', `The search was interrupted before it could judge ${suspicion}.`);
+
+export const isInterrupted = ({ symptoms: [first] = [] }: SeedResult): boolean =>
+  first?.kind === 'finding' && first.finding === 'interrupted';
 
 /** Condenses a finished run. `nemeses` lists the run's nemeses that inject faults. */
 export function seedResult(
@@ -290,8 +306,8 @@ export function hasTestedOthers({
   models,
   commandTally: tally,
 }: Pick<RunReport, 'coverage' | 'models' | 'commandTally'>): boolean {
-  // A rare race leaves the claim undecided, although the run has gone on with its other races.
-  const hasGoneOn = tally?.unexplained?.kind === 'race' && tally.isShort !== true;
+  // After a rare race, the claim is undecided, but the other races were still checked.
+  const hasGoneOn = tally?.unexplained?.every(({ kind }) => kind === 'race') === true && tally.isShort !== true;
   return (
     coverage.some(({ name, met }) => met && (name === finalReadsItem || name === scriptItem)) &&
     (hasGoneOn || !models.some(({ judged, valid }) => judged && valid === 'unknown'))

@@ -1,6 +1,6 @@
 /**
  * A trial runs a plan in an environment, and says whether a given failure recurred. Every run of every command is a trial.
- * A seed is a trial that expects no failure.
+ * Running a seed is a trial with no expected failure.
  */
 import { type Depth, type FailureId, matches } from '../report/failure-id.ts';
 import type { RunReport } from '../report/run-report.ts';
@@ -21,7 +21,7 @@ export type TrialVerdict = 'recurred' | 'other-failure' | 'passed' | 'undecided'
 
 export interface Trial extends FinishedRun {
   readonly verdict: TrialVerdict;
-  /** The run's own identity for the failure that has recurred. */
+  /** The matching failure as this run reported it. It may have more detail than the expected one. */
   readonly found?: FailureId;
 }
 
@@ -69,6 +69,6 @@ export function judgeTrial(
   return { verdict: isChecked && isWhole ? 'passed' : 'undecided' };
 }
 
-/** Of a claim's violations, only the worst can be the expected failure, because the run's report leads with that one. */
+/** Only the claim's worst violation is compared, because that is the one that the report shows. */
 const listCandidates = (ids: readonly FailureId[] = [], expected: FailureId): readonly FailureId[] =>
   expected.kind === 'violation' ? ids.filter((one) => matches(one, expected, 'kind')).slice(0, 1) : ids;

@@ -68,8 +68,8 @@ export interface CommandTally {
   readonly isRace?: true;
   /** Set if the failure needs a fault while a command is in flight, which a step-by-step script cannot reproduce. */
   readonly needsTiming?: true;
-  /** Set if the run is inconclusive because it saw something that may be a failure. */
-  readonly unexplained?: Unexplained;
+  /** Everything in an inconclusive run that may be a failure. Absent if there is nothing. */
+  readonly unexplained?: readonly Unexplained[];
   /** Set if the workload stopped early because a node did not respond at all, not even with a refusal. */
   readonly hasSilentNode?: true;
   /** Set if the run had too few commands, or too few comparisons across a fault, and no other gap. */

@@ -206,6 +206,16 @@ export const findRejection = ({ f, output }: { readonly f: string; readonly outp
 export const keepsDump = (output: CommandOutput): boolean =>
   isRejected(output) ? output.isAtomic : withoutReply(output) === 'neutral';
 
+/**
+ * Names a difference by the object's type, as in `list items` or `missing list`. The key itself is left out, so that
+ * the same bug gets the same name in every run.
+ */
+export const nameFacet = ({ type = 'object', facet, values }: Difference): string =>
+  facet === undefined ? `${values[1] === null ? 'missing' : 'extra'} ${type}` : `${type} ${facet}`;
+
+/** Names the violation in which all replicas have changed their data without a command. */
+export const nameChange = (change: Difference): string => `data changed (${nameFacet(change)})`;
+
 /** The input of `readDump`. Times are in nanoseconds. */
 export type DumpRequest = {
   /** How long the dumps must stay the same. */
@@ -219,7 +229,7 @@ export type DumpRequest = {
   readonly givesUpAfter?: number;
   /**
    * Set in a search on isolated processes. It names the violations that earlier seeds have shown, such as
-   * `data changed (list items)`. The run continues past them.
+   * `data changed (list items)`. The run waits only briefly for such a change to go away, and continues past it.
    */
   readonly known?: readonly string[];
   readonly verifies?: true;

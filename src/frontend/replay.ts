@@ -37,7 +37,7 @@ export async function showReplay(options: ReplayArguments, terminal: Terminal, {
     throw new UsageError(
       `${options.pastResults === undefined ? '--reporter' : '--past-results'} needs a folder with known failures, and ${path ?? 'the latest run'} is not one. harness keep adds a failure to such a folder.`,
     );
-  const saved = withOnlyRace(await openPlacedRun(path, options));
+  const saved = withOnlyRace(await openPlacedRun(path, options), options.set !== undefined);
   const { json = false, repeat = 1 } = options;
   const { plan, reports, store } = saved;
   const print = json ? terminal.note : terminal.print;

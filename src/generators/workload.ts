@@ -322,6 +322,6 @@ export interface Suspicion {
 
 /** Set in a seed that a search runs on isolated processes. */
 export interface Screening {
-  /** The names of the violations that the search has already confirmed, and after which the run goes on. */
+  /** The names of the violations that earlier seeds have shown, and after which the run goes on. */
   readonly known: readonly string[];
 }

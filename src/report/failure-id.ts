@@ -24,8 +24,8 @@ interface Violation {
   /** Set if a read returned a value that no earlier write explains. */
   readonly isUnfounded?: true;
   /**
-   * Set for the workloads `commands` and `races`, whose runs often hit several bugs. If replicas differ, it names each
-   * difference by its type and facet, because which one comes first depends on the leader. Otherwise it has the anomaly.
+   * Tells apart the bugs of one run of the workloads `commands` and `races`: the type and facet of each difference between
+   * replicas, or else the anomaly. All differences are listed, because their order depends on the leader.
    */
   readonly subjects?: readonly string[];
   /** The rule of the protocol that a node broke before the failure, such as `double-vote`. */
@@ -61,10 +61,10 @@ interface Case {
  *
  * - `kind`: the same claim, or the same finding. It suits runs with other seeds, in which one bug may show as a stale read
  *   or as a lost write.
- * - `harm`: the violation also does the same harm. It suits a shrunk or repeated run, which may reach a bug with other
- *   values.
+ * - `harm`: in addition, lost data is still lost, no unwritten value appears, and a broken rule is still broken. It suits
+ *   a shrunk or repeated run, which may reach a bug with other values.
  * - `symptom`: the fields that survive a rebuild are equal. Known failures and trends use it, and store only those fields.
- * - `build`: all fields are equal, including the line of a crash. It groups the runs of one command.
+ * - `build`: in addition, the anomaly, or the error and the line of a crash, are equal. It groups the runs of one command.
  */
 export type Depth = 'kind' | 'harm' | 'symptom' | 'build';
 
@@ -103,7 +103,7 @@ export function matches(found: FailureId, expected: FailureId, depth: Depth): bo
   if (found.kind === 'finding' && expected.kind === 'finding') {
     // A crash during a restart may be reported as an exit, or as a failure to restart.
     const isSameKind = [found, expected].every(isExit) || found.finding === expected.finding;
-    // Editing the source moves the location, and other values change the error, so either of them is enough.
+    // Either may match, because an edit moves the location, and different data changes the error text.
     return isSameKind && (found.error === expected.error || found.location === (expected.location ?? null));
   }
   if (found.kind !== 'violation' || expected.kind !== 'violation' || found.claim !== expected.claim) return false;

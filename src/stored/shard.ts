@@ -44,11 +44,13 @@ interface TotalsOfFormat2 {
   /** The first few seeds with an unknown outcome. */
   readonly undecided: readonly { readonly seed: number; readonly reason: string }[];
   readonly doubts: readonly { reason: string; cause?: VerdictReason; seeds: number; first: number }[];
+  /** The first seed in which only a race was refused. */
+  readonly raceRefusal?: { readonly seed: number; readonly reason: string };
 }
 
-/** Lists the unexplained observations. Format 2 had them among the seeds that had tested too little. */
+/** Lists the unexplained observations. Format 2 had them in `undecided`, `doubts` and `raceRefusal`. */
 export function addUnexplained(file: Fields): Fields {
-  const { undecided, ...totals } = file['totals'] as TotalsOfFormat2;
+  const { undecided, raceRefusal, ...totals } = file['totals'] as TotalsOfFormat2;
   const unknown = undecided.slice(0, 1).map(({ seed: first, reason }) => ({
     kind: 'unknown',
     identity: 'unknown',
@@ -60,7 +62,14 @@ export function addUnexplained(file: Fields): Fields {
     const spins = cause?.kind === 'coverage' && cause.observations?.some(({ kind }) => kind === 'spin') === true;
     return spins || cause?.kind === 'refused-calls' ? { kind: 'inconclusive', identity: cause.kind, ...doubt } : [];
   });
-  return { ...file, totals: { ...totals, unexplained: [...unknown, ...others] } };
+  const refusals = (raceRefusal ? [raceRefusal] : []).map(({ seed: first, reason }) => ({
+    kind: 'inconclusive',
+    identity: 'race-refusal',
+    reason,
+    seeds: 1,
+    first,
+  }));
+  return { ...file, totals: { ...totals, unexplained: [...unknown, ...refusals, ...others] } };
 }
 
 /** Returns a key under which texts that differ only in their numbers are counted together. */

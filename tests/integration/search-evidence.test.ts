@@ -120,6 +120,14 @@ const inSeed =
   (own: number, result: Partial<RunResult>): Play =>
   ({ seed }) =>
     seed === own ? result : undefined;
+const tolerating = (...anomalies: string[]): Comparison => ({
+  tested: { system: '', workload: '', options: '' },
+  hasOpenBug: undefined,
+  compare: ([first, ...others]) =>
+    others.length === 0 && first?.kind === 'violation' && anomalies.includes(first.anomaly!)
+      ? { like: { name: first.anomaly!, note: '', isTolerated: true } }
+      : {},
+});
 const runsOf = (seed: number, runs: readonly string[]) => runs.filter((one) => one.startsWith(`${seed} `));
 const difference = { text: 'a difference in “a”', object: 'a' };
 
@@ -157,6 +165,24 @@ test.each([
   const compare = () => ({ like: { name: 'race', note: '', isTolerated } });
   const comparison = { tested: { system: '', workload: '', options: '' }, hasOpenBug: undefined, compare };
   expect((await search({ isolated: inSeed(7, rareRace), comparison })).exitCode).toBe(exitCode);
+});
+
+test.each([
+  [['a', 'b'], 0],
+  [['a'], 2],
+])('if entries tolerate the rare races %j of a seed with a and b, the exit code is %i', async (tolerated, exitCode) => {
+  const isolated = inSeed(7, { ...rareRace, symptoms: ['a', 'b'].map((anomaly) => ({ ...lostList, anomaly })) });
+  expect((await search({ isolated, comparison: tolerating(...tolerated) })).exitCode).toBe(exitCode);
+});
+
+test('a seed whose process dies during a suspicion is not cleared by a simulation', async () => {
+  const isolated: Play = ({ seed, report }) => {
+    if (seed !== 7) return undefined;
+    report({ text: 'a possible crash' });
+    throw new UnsupportedError('The process has exited.');
+  };
+  const { exitCode, runs, saved } = await search({ isolated });
+  expect([exitCode, runsOf(7, runs), saved]).toEqual([2, ['7 isolated'], 1]);
 });
 
 test.each([
@@ -212,6 +238,23 @@ test.each([
   expect((await search({ isolated, simulated: passes, count: 1 })).exitCode).toBe(exitCode);
 });
 
+test.each([
+  ['a crash', crash, 1],
+  ['an unexplained observation', { ...rareRace, symptoms: [{ ...lostList, anomaly: 'other' }] }, 2],
+])('a tolerated failure in simulation does not hide %s on isolated processes', async (_, result, exitCode) => {
+  const simulation = new EventTarget();
+  const isolated: Play = async ({ report }) => {
+    const hasFailed = once(simulation, 'failed');
+    report({ ...difference, object: 'b' });
+    await hasFailed;
+    await new Promise(setImmediate);
+    return result;
+  };
+  const fails: Play = () => (simulation.dispatchEvent(new Event('failed')), loss);
+  const comparison = tolerating(lostList.anomaly);
+  expect((await search({ isolated, simulated: fails, count: 1, comparison })).exitCode).toBe(exitCode);
+});
+
 const script = { actions: [], end: { at: 0 }, ending: { kind: 'stop' }, disturbances: [], draws: {} } as never;
 
 test.each([
@@ -222,6 +265,12 @@ test.each([
   const first = { ...crash, commandTally: tally({ knownObjects: ['a'] }), script };
   const play: Play = ({ seed, job }) => (job.request.script ? control : seed === 7 ? first : undefined);
   expect((await search({ isolated: play, simulated: play })).exitCode).toBe(exitCode);
+});
+
+test('a simulated pass does not overrule what the control run on isolated processes has seen', async () => {
+  const first = { ...crash, commandTally: tally({ knownObjects: ['a'] }), script };
+  const isolated: Play = ({ seed, job }) => (job.request.script ? rareRace : seed === 7 ? first : undefined);
+  expect((await search({ isolated })).exitCode).toBe(2);
 });
 
 test('later seeds go on after a change that an earlier seed has shown', async () => {

@@ -6,7 +6,7 @@ import { type PlanRequest, resolve } from '../../src/run/plan/expand.ts';
 import { type RunPlan, type Test, scriptIn } from '../../src/run/plan/plan.ts';
 import { findScriptProblem } from '../../src/run/script/script-problems.ts';
 import { shrinkSimulation } from '../../src/campaigns/shrink/shrink-simulation.ts';
-import { type RunTrial, tryCandidate } from '../../src/campaigns/trials/candidate.ts';
+import { type TrialRunner, tryCandidate } from '../../src/campaigns/trials/candidate.ts';
 import { observeRun, planTest, showsFailure, withScript } from './runs.ts';
 import type { FailureId } from '../../src/report/failure-id.ts';
 import { findFailure } from '../../src/run/facts/failure-identity.ts';
@@ -16,7 +16,7 @@ const short = { nodeCount: 3, concurrency: '1n', rate: 15, timeLimit: 5, nemesis
 const staleRead = { system: 'raft', bug: 'stale-read', nemesis: ['partition:primary'], nemesisInterval: 2, seed: 5 };
 const linearizable: FailureId = { kind: 'violation', claim: 'linearizable' };
 
-const runner: RunTrial = (request) =>
+const runner: TrialRunner = (request) =>
   tryCandidate(
     request,
     simulation(request.stormLimit === undefined ? {} : { stormLimit: request.stormLimit }),

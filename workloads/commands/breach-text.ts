@@ -10,6 +10,8 @@ import {
   type DifferingPart,
   type QuietPoint,
   identifyError,
+  nameChange,
+  nameFacet,
   runCommand,
 } from '../../src/core/store-commands.ts';
 import { formatElapsed } from '../../src/core/time-format.ts';
@@ -59,13 +61,6 @@ export function describeDivergence(difference: QuietPoint['differences'][number]
   return `${place} of ${object} is ${values[0] ?? 'missing'} on ${nodes[0]} and ${values[1] ?? 'missing'} on ${nodes[1]}${noteOrder(difference)}`;
 }
 
-/**
- * Names a difference by the object's type, as in `list items` or `missing list`. The key itself is left out, so that
- * the same bug gets the same name in every run.
- */
-const nameFacet = ({ type = 'object', facet, values }: Difference): string =>
-  facet === undefined ? `${values[1] === null ? 'missing' : 'extra'} ${type}` : `${type} ${facet}`;
-
 /** Names an error by its first words. Quoted names are left out, because they differ between runs with the same bug. */
 const nameError = (text: string): string =>
   generalizeLine(identifyError(text).replaceAll(/"[^"]*"|'[^']*'/g, ''))
@@ -94,7 +89,7 @@ function wordBreach(breach: Breach, { syntax }: CommandSupport, quoting: Quoting
     case 'stable': {
       const faults = [...new Set(breach.faults.map(({ label }) => `“${label}”`))];
       const sentence = `No command ${breach.commands.some(isAccepted) ? 'that may change the data ' : ''}was accepted ${faults.length === 0 ? 'between two dumps' : `between the dumps before and after ${joinNames(faults)}`}, but ${describeChange(breach.difference)}.`;
-      return { ...base, name: `data changed (${nameFacet(breach.difference)})`, sentence, others: [breach.previous] };
+      return { ...base, name: nameChange(breach.difference), sentence, others: [breach.previous] };
     }
     case 'rejected': {
       const commands = breach.commands.slice(-3);

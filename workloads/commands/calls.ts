@@ -91,7 +91,7 @@ export class Calls {
     this.#hooks = hooks;
   }
 
-  /** Runs the steps that decide whether the suspicion `text` is a failure. It stands afterward, unless `isCleared`. */
+  /** Runs the steps that decide whether the suspicion `text` is a failure. It remains, unless `isCleared` accepts their result. */
   *decide<Result>(text: string, steps: Steps<Result>, isCleared: (result: Result) => boolean): Steps<Result> {
     this.#hooks.onSuspicion?.({ text, isOpen: true });
     const result = yield* steps;
@@ -175,7 +175,7 @@ export class Calls {
     const isNamed = changes.every(({ object }) => this.#sent.some((command) => namesObject(command, object)));
     const long = Math.min(idleWatch.long, inSeconds(nanoseconds(this.#request.within)));
     const watch = this.#watchIdle(isNamed ? idleWatch.short : Math.max(idleWatch.short, long));
-    return yield* this.decide(`its data, in which ${describeChange(changes[0]!)}`, watch, () => true);
+    return yield* this.decide(`a change of the data, in which ${describeChange(changes[0]!)}`, watch, () => true);
   }
 
   /**

@@ -57,7 +57,8 @@ export function judgeSilence(
 
   const dumps = earlier.filter(({ f, type }) => f === readDump && type === 'ok');
   const { givesUpAfter, known } = (dumps[0]?.input ?? {}) as Partial<DumpRequest>;
-  // A run with a crash fails without a second run, so its hang must be proven here.
+  // A search (`known`) and a trial of shrinking (`givesUpAfter`) check a suspected hang afterward. A run with a crash
+  // gets no such check, so it must not report an unproven hang.
   const isPreliminary = (givesUpAfter ?? known) !== undefined && run.findingAt === undefined;
   if (!run.isScript) return as(isPreliminary ? 'hang' : 'possible-hang');
   const dump = dumps.at(-1);

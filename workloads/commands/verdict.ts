@@ -94,8 +94,8 @@ export function judgeCommands(
       : undefined);
   const summary = gap ?? `no difference in the dumps after ${pluralize(accepted, 'accepted command')}`;
   const isShort = gap !== undefined && [findLowCount(accepted), findNoComparison(ruling, run)].includes(gap);
-  const isSilent = possibleHang === undefined && hasSilentNode(ruling, run);
-  const own = { ...tally, ...(isShort && { isShort }), ...(isSilent && { unexplained: silentNode }) };
+  const isSilent = hasSilentNode(ruling, commands, run);
+  const own = { ...tally, ...(isShort && { isShort }), ...(isSilent && { unexplained: [silentNode] }) };
   return { valid: gap === undefined ? true : 'unknown', summary, figures, steps, tally: own, evidence };
 }
 
@@ -135,14 +135,14 @@ function findPossibleHang(
   syntax: CommandSupport['syntax'],
   { silences, unsettled }: Ruling,
   commands: readonly Operation[],
-  { timeout }: RunContext,
+  run: RunContext,
 ): string | undefined {
   if (unsettled === undefined) return undefined;
   const earlier = commands.filter(({ called }) => called < unsettled.called);
   // If several commands in a row timed out, blame the first. The others were only waiting for it.
   const command = earlier
     .slice(earlier.findLastIndex(({ type }) => type === 'ok') + 1)
-    .find(({ type, invokedAt, completedAt }) => type === 'info' && completedAt - invokedAt >= timeout);
+    .find((one) => hasTimedOut(one, run));
   if (command === undefined || !pointOf(unsettled).absent.some(({ node }) => node === command.node)) return undefined;
   const isExempt = silences.some((one) => one.command === command && one.kind === 'slow');
   const time = formatElapsed(unsettled.completedAt - command.invokedAt);
@@ -154,12 +154,21 @@ function findPossibleHang(
 
 const silentNode = { kind: 'silent-node' } as const;
 
-/** Whether a node gave neither a dump nor a refusal until the deadline, although no fault excuses that. */
-function hasSilentNode({ unsettled }: Ruling, { faults, mayStayDown }: RunContext): boolean {
+/**
+ * Whether a node neither returned a dump nor refused the request until the deadline, and nothing excuses that. A fault
+ * may, and so may a command that has timed out, because any node may still be executing it or waiting for its lock.
+ */
+function hasSilentNode({ unsettled }: Ruling, commands: readonly Operation[], run: RunContext): boolean {
   const absent = unsettled === undefined ? [] : pointOf(unsettled).absent;
-  const isExcused = absent.some(({ node }) => mayStayDown(node)) || faults.some(({ mayDelay }) => mayDelay);
+  const isExcused =
+    absent.some(({ node }) => run.mayStayDown(node)) ||
+    run.faults.some(({ mayDelay }) => mayDelay) ||
+    commands.some((command) => hasTimedOut(command, run));
   return !isExcused && absent.some(({ isRefused }) => !isRefused);
 }
+
+const hasTimedOut = ({ type, invokedAt, completedAt }: Operation, { timeout }: RunContext): boolean =>
+  type === 'info' && completedAt - invokedAt >= timeout;
 
 function findBrokenDump(syntax: CommandSupport['syntax'], { breakingCommand, unsettled }: Ruling): string | undefined {
   const absence = unsettled && pointOf(unsettled).absent.find(({ hasAnswered }) => hasAnswered);

@@ -16,7 +16,8 @@ export interface Refusal {
   /** Why the run is inconclusive, and what to do, without a final period. */
   readonly reason: string;
   readonly evidence: RaceEvidence;
-  readonly race: Race;
+  /** All races with such a refusal. `reason` and `evidence` describe one of them. */
+  readonly races: readonly Race[];
 }
 
 const listRefused = (call: Judged): Judged['refused'] =>
@@ -62,6 +63,6 @@ export function findRefusal(syntax: RaceSyntax, examinations: readonly (readonly
       { hits: countRuns(results), runs: record.runs },
       unexcused,
     ),
-    race,
+    races: shown.map((one) => one.race),
   };
 }

@@ -155,8 +155,16 @@ test.each([
   expect(judge([...passing, withReply('search', reply), withReply('confirm', reply)])).toMatchObject({
     valid: 'unknown',
     summary: `in the race “A: add | B: add”, the command add ${outcome}, which no serial order explains. If the store may abort a command because of a concurrent one, throw Aborted from the client for that error. If it must not, return the error as the reply, so that such a race fails the run`,
-    tally: { unexplained: { kind: 'race-refusal' } },
+    tally: { unexplained: [{ kind: 'race-refusal' }] },
     evidence: { refusal: { steps: [{ reply: '1' }, { reply: shown }], orders: { length: 2 } } },
+  });
+});
+
+test('a refusal does not hide a rare race', () => {
+  const refused = ['search', 'confirm'].map((stage) => withReply(stage, { refused: 'not found' }));
+  expect(judge([...passing, ...refused, call('search', 1), call('confirm', 0)])).toMatchObject({
+    summary: expect.stringContaining('Also unexplained: no serial order (add | add)'),
+    tally: { unexplained: [{ kind: 'race-refusal' }, { kind: 'race' }] },
   });
 });
 

@@ -77,9 +77,12 @@ export function judgeRaces(support: CommandSupport, operations: readonly Operati
     return { ...describeFailure(races, torn.hits.at(-1)!, run, { ...tally, needsTiming: true }, torn), figures };
   const examinations = listExaminations(judged);
   const refusal = findRefusal(races, examinations);
-  const observed = refusal
-    ? { ...refusal, unexplained: { kind: 'race-refusal', sessions: nameSessions(races, refusal.race) } as const }
-    : (findUnconfirmed(races, examinations) ?? findRareFault(races, faulty.races));
+  const observed = [
+    ...(refusal?.races.map((race) => toRefused(races, race, refusal.reason)) ?? []),
+    ...examinations.flatMap((one) => findUnconfirmed(races, one) ?? []),
+    ...faulty.races.filter(({ ruling }) => ruling === 'unconfirmed').map((rare) => toRareFault(races, rare)),
+  ];
+  const unexplained = [...((base.tally as CommandTally).unexplained ?? []), ...observed.map((one) => one.unexplained)];
   const doubt =
     (base.valid === true ? undefined : base.summary) ??
     findUnfinished(calls.at(-1)) ??
@@ -90,7 +93,7 @@ export function judgeRaces(support: CommandSupport, operations: readonly Operati
       findShortage(counts.races, describeLateData(judged)) ??
       findUnusedFaults(counts.races, calls));
   const lack = shortage ?? (judged.length === 0 ? 'no race was judged' : undefined);
-  const gap = observed?.reason ?? doubt ?? lack;
+  const gap = describeObserved(observed) ?? doubt ?? lack;
   return {
     ...base,
     valid: gap === undefined ? true : 'unknown',
@@ -99,7 +102,7 @@ export function judgeRaces(support: CommandSupport, operations: readonly Operati
     tally: {
       ...tally,
       ...(doubt === undefined && lack !== undefined && { isShort: true }),
-      ...(observed && { unexplained: observed.unexplained }),
+      ...(unexplained.length > 0 && { unexplained }),
     },
     ...(refusal && { evidence: { ...base.evidence, refusal: refusal.evidence } }),
   };
@@ -108,7 +111,14 @@ export function judgeRaces(support: CommandSupport, operations: readonly Operati
 /** Something that a race has shown, and that may be a failure. `reason` says why the run is inconclusive. */
 interface Observed {
   readonly reason: string;
+  /** Names the observation in a list. */
+  readonly name: string;
   readonly unexplained: Unexplained;
+}
+
+function describeObserved([first, ...others]: readonly Observed[]): string | undefined {
+  const names = new Set(others.map(({ name }) => name).filter((name) => name !== first?.name));
+  return first && `${first.reason}${names.size === 0 ? '' : `. Also unexplained: ${[...names].join('; ')}`}`;
 }
 
 /** Names a race by the kinds of its commands, as in `deposit | get+transfer`. */
@@ -125,8 +135,14 @@ function nameAnomaly(syntax: RaceSyntax, { race, stage, unexplained }: Judged): 
 
 const toObserved = (syntax: RaceSyntax, suspect: Judged, rest: string): Observed => ({
   reason: `no serial order explains a result of “${shorten(formatRace(syntax, suspect.race))}”${rest}`,
+  name: nameAnomaly(syntax, suspect),
   unexplained: { kind: 'race', anomaly: nameAnomaly(syntax, suspect) },
 });
+
+function toRefused(syntax: RaceSyntax, race: Race, reason: string): Observed {
+  const sessions = nameSessions(syntax, race);
+  return { reason, name: `a refusal or an error (${sessions})`, unexplained: { kind: 'race-refusal', sessions } };
+}
 
 const standards = {
   linearizable: 'The serial orders had to respect real time.',
@@ -157,25 +173,20 @@ function describeLateData(judged: readonly Judged[]): readonly string[] {
 
 /**
  * Returns why the run is inconclusive if a race had a result that no serial order explains, but repeating the race has
- * neither confirmed the anomaly nor shown the commands to be nondeterministic. It describes the first such race.
+ * neither confirmed the anomaly nor shown the commands to be nondeterministic. `calls` examine that one race.
  */
-function findUnconfirmed(syntax: RaceSyntax, examinations: readonly (readonly Judged[])[]): Observed | undefined {
-  for (const calls of examinations) {
-    const suspect = calls.findLast(({ hits }) => hits > 0);
-    const last = calls.at(-1)!;
-    if (suspect === undefined || (last.stage === 'confirm' && last.record.variation !== undefined)) continue;
-    if (last.stage !== 'confirm') return toObserved(syntax, suspect, ', but the run ended before that was confirmed');
-    const why = last.record.isCutShort === true ? 'before the time was up' : 'so it may be chance';
-    const rate = `${formatCount(last.hits)} of ${pluralize(last.record.runs, 'run')}`;
-    const advice = 'If the store works in the background, raise --set settle';
-    return toObserved(syntax, suspect, `, but it recurred in only ${rate}, ${why}. ${advice}`);
-  }
-  return undefined;
+function findUnconfirmed(syntax: RaceSyntax, calls: readonly Judged[]): Observed | undefined {
+  const suspect = calls.findLast(({ hits }) => hits > 0);
+  const last = calls.at(-1)!;
+  if (suspect === undefined || (last.stage === 'confirm' && last.record.variation !== undefined)) return undefined;
+  if (last.stage !== 'confirm') return toObserved(syntax, suspect, ', but the run ended before that was confirmed');
+  const why = last.record.isCutShort === true ? 'before the time was up' : 'so it may be chance';
+  const rate = `${formatCount(last.hits)} of ${pluralize(last.record.runs, 'run')}`;
+  const advice = 'If the store works in the background, raise --set settle';
+  return toObserved(syntax, suspect, `, but it recurred in only ${rate}, ${why}. ${advice}`);
 }
 
-function findRareFault(syntax: RaceSyntax, faulty: readonly FaultyRace[]): Observed | undefined {
-  const rare = faulty.find(({ ruling }) => ruling === 'unconfirmed');
-  if (rare === undefined) return undefined;
+function toRareFault(syntax: RaceSyntax, rare: FaultyRace): Observed {
   const why = rare.hits.length < confirmation.faults ? 'that is too few' : 'too few serial runs have followed';
   return toObserved(syntax, rare.hits[0]!, ` during ${describeRecurrence(rare)}, but ${why} to rule out chance`);
 }

@@ -15,13 +15,21 @@ import { type Script, faultsIn } from '../../run/plan/script.ts';
 import { note } from '../events.ts';
 import { withLikeness } from '../known-verdict.ts';
 import { type Setup, planTest } from '../run-test.ts';
-import { type SeedResult, isFailing, isNewFailure, mayHang, undecidedResult } from '../seed-result.ts';
+import {
+  type SeedResult,
+  interruptedResult,
+  isFailing,
+  isNewFailure,
+  mayHang,
+  undecidedResult,
+  unexplainedResult,
+} from '../seed-result.ts';
 import { Overdue } from '../seeds/run-in-order.ts';
 import type { Isolation, PlannedRun } from '../seeds/seed-job.ts';
 import type { Run } from '../seeds/seed-pool.ts';
 import { Slots } from '../seeds/slots.ts';
 import { findHang } from './hang-check.ts';
-import { hasSeen } from '../../run/judge/evidence.ts';
+import { hasSeen, weigh } from '../../run/judge/evidence.ts';
 import { unlessAborted } from '../environments.ts';
 
 export interface PlacedResult {
@@ -118,8 +126,8 @@ export class ControlRuns {
     const second = await unlessAborted(orUsageError(this.#repeat(planned, script, run)), signal);
     if (second !== null && !(second instanceof Error) && hasSeen(second.result)) return second;
     const hasPassed = second !== null && !(second instanceof Error) && second.result.kind === 'valid';
-    const outcome = hasPassed ? 'did not recur without it' : 'no run without it reached a verdict';
-    const reason = `A failure came after a known change of the data, and ${outcome}: ${describeFailure(first)}`;
+    const outcome = hasPassed ? 'passed' : 'was inconclusive';
+    const reason = `The seed failed after a known bug had changed its data, and a control run without the affected commands ${outcome}. The failure was: ${describeFailure(first)}`;
     const result = undecidedResult(request.seed, reason);
     if (!hasPassed) return { result: { ...result, symptoms: first.symptoms, identity: first.identity }, request };
     note(setup.observer, `Seed ${request.seed}: ${reason}`);
@@ -132,16 +140,19 @@ export class ControlRuns {
     const checks = this.#hangChecks.get(kind) ?? 0;
     this.#hangChecks.set(kind, checks + 1);
     const isChecked = checks < maxHangChecks && Date.now() < cutsAt && !this.#isDecided.signal.aborted;
-    const second = isChecked ? await orUsageError(this.#repeatHang(planned, script, run)) : null;
+    const { signal } = this.#options;
+    const second = isChecked ? await unlessAborted(orUsageError(this.#repeatHang(planned, script, run)), signal) : null;
     if (second !== null && !(second instanceof Error)) return second;
-    const why = isChecked ? 'no hang showed on a few rows' : 'harness has not checked it for a hang';
-    const reason = `A command (${kind}) got no reply in time. It may only be slow: ${why}.`;
+    if (signal.aborted)
+      return { result: interruptedResult(request.seed, `a command (${kind}) without a reply`), request };
+    const why = isChecked ? 'because it did not hang when repeated on a few rows' : 'and was not checked for a hang';
+    const reason = `A command (${kind}) got no reply in time. It may only be slow, ${why}.`;
     return { result: isFailing(first) ? undecidedResult(request.seed, reason) : first, request };
   }
 
   /**
    * Runs `script` in simulation if possible. If that shows no failure, runs it on isolated processes while no other seed
-   * runs. Returns the last result, but prefers a simulated pass to an inconclusive run.
+   * runs. Returns the last result, but prefers a simulated pass to a run that has tested too little.
    */
   async #repeat({ request: first, isolation, mayDrop }: IsolatedRun, script: Script, run: Run): Promise<PlacedResult> {
     const used = [...new Set(faultsIn(script).map(({ nemesis }) => nemesis))];
@@ -158,12 +169,12 @@ export class ControlRuns {
     const simulated = attempt instanceof Error ? undefined : attempt;
     if (simulated !== undefined && isFailing(simulated.result)) return simulated;
     const alone = await runOnce({ request, isolation: { images: isolation.images, isAlone: true } });
-    return alone.result.kind === 'inconclusive' && simulated?.result.kind === 'valid' ? simulated : alone;
+    return weigh(alone.result) === 'too-little' && simulated?.result.kind === 'valid' ? simulated : alone;
   }
 
   /**
    * Checks whether an unanswered command really hangs. Removes as many earlier commands as possible, and runs the rest
-   * again. Returns the failed result if the command hangs in two fresh runs, and otherwise null.
+   * again. Returns null if the command gets a reply then. The seed fails if the command hangs in two fresh runs.
    */
   async #repeatHang(planned: IsolatedRun, script: Script, run: Run): Promise<PlacedResult | null> {
     const { setup, maxCores, signal } = this.#options;
@@ -180,6 +191,8 @@ export class ControlRuns {
     const nodeCount = hang.candidate.nodes.length;
     const shrunk = { ...request, nodeCount, attemptTimeout, operationTimeout: 2 * attemptTimeout };
     const second = await this.#repeat({ ...planned, request: shrunk }, hang.candidate.script, run);
-    return isFailing(second.result) ? second : null;
+    if (hasSeen(second.result)) return second;
+    const reason = 'A command got no reply when it was repeated on a few rows, but did get one in a further run.';
+    return { result: unexplainedResult(request.seed, 'rare-hang', reason), request: second.request };
   }
 }

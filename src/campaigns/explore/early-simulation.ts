@@ -1,19 +1,22 @@
 /**
  * Shortens the wait for a failure on isolated processes. If the dumps of a seed differ, the data may only be late, so the
  * seed waits on its cluster for the store's whole convergence time, which is three minutes by default. A simulation skips
- * idle time. The same seed is therefore simulated meanwhile, and if that run fails, the wait can end. If it passes, that
- * clears nothing.
+ * idle time. The same seed is therefore simulated meanwhile, and if that run fails, the wait can end. If it passes, the
+ * seed keeps waiting.
  */
 import type { Pending } from '../../run/drive/progress.ts';
-import { withLikeness } from '../known-verdict.ts';
-import { type SeedResult, isFailing, isNewFailure } from '../seed-result.ts';
+import { judgeByKnown } from '../known-verdict.ts';
+import { type SeedResult, isFailing, rankResult, ranks } from '../seed-result.ts';
 import type { RunResult } from '../seeds/seed-job.ts';
 import type { Run } from '../seeds/seed-pool.ts';
 import type { ControlOptions, IsolatedRun, PlacedResult } from './control-runs.ts';
 
 type Options = Pick<ControlOptions, 'setup' | 'keepGoing'>;
 
-/** A simulation is expensive, so it starts only if a difference has lasted this many times as long as any late data. */
+/**
+ * A simulation is expensive, so it starts only if a difference has lasted this many times as long as the longest
+ * difference that went away by itself.
+ */
 const margin = 2;
 
 export class EarlySimulation {
@@ -25,7 +28,7 @@ export class EarlySimulation {
     this.#options = options;
   }
 
-  /** Runs a seed on isolated processes. Returns the simulated run instead if only that one has failed. */
+  /** Runs a seed on isolated processes. Returns the simulated run instead if its failure matters more. */
   async run(planned: IsolatedRun, run: Run): Promise<PlacedResult & { readonly result: RunResult }> {
     const request = { ...planned.request, isolatedAs: undefined };
     const ended = new AbortController();
@@ -48,7 +51,8 @@ export class EarlySimulation {
       const result = await run(planned, { signal: ended.signal, onPending });
       const own = { result, request: planned.request };
       // A result with a script still needs a control run, which may clear it.
-      return isFailing(result) && result.script === undefined ? own : (state.failed ?? own);
+      const rank = result.script === undefined ? this.#rank(result) : ranks.unexplained;
+      return state.failed !== undefined && this.#rank(state.failed.result) > rank ? state.failed : own;
     } catch (error) {
       if (state.failed === undefined) throw error;
       return state.failed;
@@ -57,8 +61,11 @@ export class EarlySimulation {
     }
   }
 
+  #rank(result: SeedResult): number {
+    return rankResult(judgeByKnown(result, this.#options.setup.comparison));
+  }
+
   #endsSearch(result: SeedResult): boolean {
-    const { setup, keepGoing } = this.#options;
-    return !keepGoing && isNewFailure(withLikeness(result, setup.comparison));
+    return !this.#options.keepGoing && this.#rank(result) === ranks.newFailure;
   }
 }

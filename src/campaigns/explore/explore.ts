@@ -16,8 +16,8 @@ import { maxKeptRuns } from '../seeds/first-runs.ts';
 import { selectExamples } from '../seeds/failure-groups.ts';
 import { type Seeds, isFutile, isOnlyExit, pastExits } from '../seeds/run-seeds.ts';
 import { SeedPool } from '../seeds/seed-pool.ts';
-import { type SeedResult, isFailing, isNewFailure, isStopped } from '../seed-result.ts';
-import type { SeedTotals } from '../seeds/seed-totals.ts';
+import { type SeedResult, isFailing, isInterrupted, isNewFailure, isStopped } from '../seed-result.ts';
+import { type SeedTotals, mergeTotals, toTotals } from '../seeds/seed-totals.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import type { DeterminismCheck } from '../seeds/determinism.ts';
 import { type CrashCases, isCoveredCase } from './crash-cases.ts';
@@ -189,7 +189,7 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
       if (isCoveredCase(result)) coveredCases++;
       if (isStopped(result) && stoppedSeeds++ === 0) note(setup.observer, `Seed ${result.seed}: ${result.reasons[0]}`);
       explainExit(result);
-      saveProgress(totals);
+      saveProgress(totals, result);
     },
     judge: (totals) =>
       seeds.stopsIfFutile === true && isFutile(totals) && totals.count < seeds.count
@@ -239,16 +239,22 @@ function startDeadline(search: Search, { isOutOfTime }: Seeds): Deadline | undef
 /**
  * Returns a function that receives the totals after each seed, and passes those that `--resume` can continue from to `save`.
  *
- * Ctrl-C can leave a gap: it may abort seed 5 after seed 7 has seen a possible failure. A simulated seed 7 sees it again
- * after `--resume`, so such totals are not saved. On isolated processes it might not, so they are saved, and list seed 5 as
- * dropped, which makes `--resume` run it.
+ * Seeds that Ctrl-C has aborted are left out, so that `--resume` runs and judges them. That can leave a gap: seed 5 may be
+ * aborted after seed 7 has failed. In simulation, totals with a gap are not saved, because `--resume` repeats seed 7
+ * exactly. On isolated processes they are saved, with seed 5 marked as dropped.
  */
 function saveTotals({ options, range, state, seeds }: Search, save: (totals: SeedTotals) => void) {
   const findNext = ({ count, last, dropped = [] }: SeedTotals): number =>
     Math.max(count === 0 ? range.first - 1 : last, ...dropped) + 1;
   const aborted: number[] = [];
   let next = findNext(state.work.totals);
-  return (totals: SeedTotals): void => {
+  let { totals } = state.work;
+  let hasInterrupted = false;
+  return (all: SeedTotals, result?: SeedResult): void => {
+    hasInterrupted ||= result !== undefined && isInterrupted(result);
+    if (!hasInterrupted) totals = all;
+    else if (result === undefined || isInterrupted(result)) return;
+    else totals = mergeTotals(totals, toTotals(result));
     for (const end = findNext(totals); next < end; next++) if (next < end - 1) aborted.push(next);
     const hasEnded = options.keepGoing !== true && totals.failures.length > 0;
     if (aborted.length === 0) save(totals);

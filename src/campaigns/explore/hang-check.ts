@@ -17,7 +17,7 @@ import { shrinkSequence } from '../shrink/sequence-search.ts';
 import type { Waits } from '../trials/brief-calls.ts';
 import { type Candidate, scriptedPlan } from '../trials/edits.ts';
 import type { Property } from '../../generators/workload.ts';
-import type { RunTrial } from '../trials/candidate.ts';
+import type { TrialRunner } from '../trials/candidate.ts';
 import type { FailureId } from '../../report/failure-id.ts';
 
 const failureOf = ({ workload }: Test): FailureId => ({
@@ -72,7 +72,7 @@ export async function findHang(
   await using cleanup = new AsyncDisposableStack();
   cleanup.defer(() => worker.close());
   cleanup.use(addAbortListener(signal, () => void worker.close()));
-  const runTrial: RunTrial = async (request) => {
+  const runCandidate: TrialRunner = async (request) => {
     signal.throwIfAborted();
     const result = await unlessAborted(worker.trial(request, images), signal);
     signal.throwIfAborted();
@@ -87,12 +87,12 @@ export async function findHang(
     syntax,
     minNodes: shrinkingOf(test).minNodes(test),
     maxAttempts: 1,
-    runner: (request) => runTrial({ ...request, waits: shortWaits }),
+    runner: (request) => runCandidate({ ...request, waits: shortWaits }),
     budget,
     onChange: () => {},
   });
   if (shrunk === null) return null;
-  const timeout = await waitForReply(scriptedPlan(test.plan, shrunk.candidate), failureOf(test), runTrial);
+  const timeout = await waitForReply(scriptedPlan(test.plan, shrunk.candidate), failureOf(test), runCandidate);
   return timeout === null ? null : { candidate: shrunk.candidate, timeout };
 }
 
@@ -100,11 +100,11 @@ export async function findHang(
  * Runs the shrunk script with growing timeouts, and returns the first one that is long enough to prove a hang. Returns
  * null if the command gets a reply, or if no run proves a hang.
  */
-async function waitForReply(plan: RunPlan, failure: FailureId, runTrial: RunTrial): Promise<Duration | null> {
+async function waitForReply(plan: RunPlan, failure: FailureId, runCandidate: TrialRunner): Promise<Duration | null> {
   let timeout: Duration = timeouts.min;
   for (let run = 0; run < maxLongRuns && timeout <= timeouts.max; run++) {
     const times = { attemptTimeout: timeout, operationTimeout: nanoseconds(2 * timeout) };
-    const { failed, unanswered, serverSeconds = 0 } = await runTrial({ plan: { ...plan, ...times }, failure });
+    const { failed, unanswered, serverSeconds = 0 } = await runCandidate({ plan: { ...plan, ...times }, failure });
     if (unanswered === undefined || (failed === null && unanswered.minWait <= timeout)) return null;
     // On a busy machine, a slow command may get only part of a core. If it gets half a core, for example, wait twice as
     // long.

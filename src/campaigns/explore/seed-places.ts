@@ -1,7 +1,8 @@
 /**
  * Chooses where each seed of the workload `commands` runs. There are two places: isolated processes, which run the
  * store in real time, and the simulation. Isolated processes are cheaper, so a seed uses them if they support its
- * faults and options. The choice depends only on the seed and on the store, and never on the machine's load.
+ * faults and options. The seed's number decides, and never the machine's load. Only a place that cannot run the store at
+ * all passes its seeds to the other.
  */
 import { UnsupportedError, UsageError, messageOf } from '../../core/errors.ts';
 import { provideImages } from '../../environments/simulation/server/container/store-images.ts';
@@ -11,7 +12,7 @@ import type { PlanRequest } from '../../run/plan/expand.ts';
 import { type Test, systemOptionsOf } from '../../run/plan/plan.ts';
 import { note } from '../events.ts';
 import { type Setup, planTest } from '../run-test.ts';
-import { isFailing, isStopped } from '../seed-result.ts';
+import { isStopped, rankResult } from '../seed-result.ts';
 import type { PlannedRun } from '../seeds/seed-job.ts';
 import type { Run } from '../seeds/seed-pool.ts';
 import { simulatedNemeses } from './tables/command-seeds.ts';
@@ -44,7 +45,7 @@ const onlyPlaceNotes: { readonly [Lost in Place]: string } = {
 export class SeedPlaces {
   readonly #setup: Setup;
   readonly #signal: AbortSignal;
-  /** Whether the store runs in each place. One seed that ran there outweighs any number of refusals. */
+  /** Whether the store runs in each place. Once a seed has run there, later failures to start do not disable it. */
   readonly #runsIn = new Map<Place, boolean>();
   readonly #controls: ControlRuns;
   readonly #early: EarlySimulation;
@@ -80,7 +81,7 @@ export class SeedPlaces {
     return this.#runsIn.get(place) !== false;
   }
 
-  /** Whether the place could not run the store. If it could, remembers that. */
+  /** Whether the store failed to run in `place`. Otherwise marks the place as working. */
   #isRefusal(place: Place, placed: PlacedResult | UsageError): boolean {
     // Once the simulation has run the store, a later stop may be a real bug, such as an endless loop.
     if (place === 'simulated' && this.#runsIn.get(place) === true) return false;
@@ -114,7 +115,9 @@ export class SeedPlaces {
     if (script === undefined || !this.#mayUse('isolated')) return { result, request };
     const isolated = await this.#isolate({ ...planned, request: { ...request, nemesis: ['none'] } });
     const placed = isolated && (await this.#controls.decide(isolated, result, script, run));
-    return placed !== null && isFailing(placed.result) ? { ...placed, screened: request } : { result, request };
+    return placed !== null && rankResult(placed.result) > rankResult(result)
+      ? { ...placed, screened: request }
+      : { result, request };
   }
 
   async #runIsolated(isolated: IsolatedRun, run: Run): Promise<PlacedResult> {

@@ -94,8 +94,8 @@ export class SeedSource {
     this.#options.memory.requests.get(seed)?.request ?? this.#draw(seed);
 
   /**
-   * Returns the request that harness prints as a command line, so that the user can repeat the seed. If harness confirmed
-   * a failure by replaying a recorded script, this is the request of the original run. Flags cannot express a script.
+   * Returns the request that harness prints as a command line, so that the user can repeat the seed. If the result comes
+   * from a control run of a recorded script, this is the request of the original run. Flags cannot express a script.
    */
   readonly commandRequestFor = (seed: number): PlanRequest =>
     this.#options.memory.requests.get(seed)?.screened ?? this.requestFor(seed);
@@ -155,7 +155,8 @@ export class SeedSource {
 
   /**
    * Runs a seed. If it nearly showed a bug, runs it again with an ending that may expose the bug, such as earlier final
-   * reads (see follow-ups.ts). Returns the second run's result if that run has seen a possible failure, and otherwise the first run's result.
+   * reads (see follow-ups.ts). Returns the second run's result if that run has seen a possible failure, and otherwise
+   * the first run's result.
    */
   async #runWithFollowUp(planned: PlannedRun, run: Run): Promise<PlacedResult> {
     const { isSupervised, allowsTours = false } = this.#options;

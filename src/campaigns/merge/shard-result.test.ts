@@ -67,6 +67,20 @@ it.each([
   expect(judgeExploration(readShardResult(store, 'old')!.totals, 10).outcome.headline).toBe(headline);
 });
 
+it('does not pass a shard of format 2 in which only a race was refused', () => {
+  const store = mkdtempSync(join(tmpdir(), 'shards-'));
+  onTestFinished(() => rmSync(store, { recursive: true }));
+  mkdirSync(join(store, 'parts'));
+  const results = Array.from({ length: 10 }, (_, seed) => fakeSeedResult(seed));
+  const raceRefusal = { seed: 3, reason: 'Refused.' };
+  const totals = { ...addUp(results), unexplained: undefined, undecided: [], raceRefusal };
+  writeFileSync(join(store, 'parts/old.json'), JSON.stringify({ schema: 2, ...part(1, []), totals }));
+  expect(judgeExploration(readShardResult(store, 'old')!.totals, 10).outcome).toMatchObject({
+    exitCode: 2,
+    reasons: ['Seed 3: Refused.'],
+  });
+});
+
 it.each(['{"schema":2,', '{"schema":1}'])('names the damaged result %s', (text) => {
   const store = mkdtempSync(join(tmpdir(), 'shards-'));
   onTestFinished(() => rmSync(store, { recursive: true }));

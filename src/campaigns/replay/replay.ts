@@ -49,10 +49,13 @@ export type ReplayResult = { readonly kind: 'run'; readonly run: FinishedRun } |
 export const hasOneResult = (plan: RunPlan, repeat: number): boolean =>
   traitsOf(plan.environment).isDeterministic || (scriptIn(plan) !== undefined && repeat === 1);
 
-/** Replaces the plan of a run on real nodes by the script of its failed race, if it has one. */
-export function withOnlyRace(saved: SavedRun): SavedRun {
+/**
+ * Replaces the plan of a run by the script of its failed race, if it has one. A simulated run repeats exactly, so it keeps
+ * its plan unless `--set` has changed the store.
+ */
+export function withOnlyRace(saved: SavedRun, isChanged: boolean): SavedRun {
   const { plan, report } = saved;
-  const isSeed = !traitsOf(plan.environment).isDeterministic && scriptIn(plan) === undefined;
+  const isSeed = (isChanged || !traitsOf(plan.environment).isDeterministic) && scriptIn(plan) === undefined;
   const recorded = isSeed && report?.commandTally?.isRace === true ? readRecorded(saved) : undefined;
   const script = recorded && readRace(plan, recorded);
   return script ? { ...saved, plan: withOwnNemeses(scriptedPlan(plan, { ...plan, script })) } : saved;
@@ -118,7 +121,7 @@ function findExpectedTrace(plan: RunPlan, { outcome, excuses, coverage, trace }:
 
 interface Simulated {
   readonly saved: SavedRun;
-  /** Whether the script is known to have failed, and may miss its failure by timing. A race repeats itself instead. */
+  /** Whether to retry with other timings if the script passes. False for a race, which has its own repetitions. */
   readonly hasFailed: boolean;
   readonly record: string | undefined;
 }

@@ -17,10 +17,9 @@ import { FoundFailures } from './found-failures.ts';
 import { type Seeds, runSeeds } from './run-seeds.ts';
 import { type SavedSeed, requireSameFailure } from './save-run.ts';
 import type { RunnerOptions, SeedPool } from './seed-pool.ts';
-import { type SeedResult, isFailing, isNewFailure, isRunaway, seedResult } from '../seed-result.ts';
+import { type SeedResult, isFailing, isNewFailure, isRunaway, rankResult, seedResult } from '../seed-result.ts';
 import { FirstRuns, maxKeptRuns } from './first-runs.ts';
 import { type SeedTotals, emptyTotals, listExamples, mergeTotals, toTotals } from './seed-totals.ts';
-import { hasSeen } from '../../run/judge/evidence.ts';
 
 export interface Campaign<Report extends BatchReport> extends Pick<RunnerOptions, 'runSeed' | 'overdue' | 'isolates'> {
   readonly seeds: Seeds;
@@ -52,7 +51,7 @@ export interface CampaignResult<Report extends BatchReport> {
   readonly startedAt: string;
   /** The wall-clock time spent running the seeds, excluding the time to save simulated runs. */
   readonly seconds: number;
-  /** The selected runs. On real nodes, this is the failed run or else the first one. */
+  /** The selected runs. On real nodes, this is the first of the runs that matter most for the verdict. */
   readonly saved: readonly SavedSeed[];
   /** The names of all run folders that were written. */
   readonly folders: readonly string[];
@@ -106,7 +105,7 @@ export async function runCampaign<Report extends BatchReport>(
  * a failure counts only if the rerun fails too.
  */
 const isConfirmed = ({ result, run }: SavedSeed): boolean =>
-  run === null ? !isRunaway(result) : run.report.outcome.exitCode !== 0;
+  run === null ? !isRunaway(result) : !isRunaway(result) || isFailing(run.report.outcome);
 
 type SeedOptions = Omit<Campaign<BatchReport>, 'judge' | 'onSaved' | 'onVerdict'> & {
   readonly onResult: (result: SeedResult, totals: SeedTotals) => void;
@@ -135,7 +134,7 @@ async function runSimulated(
   };
   const { requestFor, overdue, isolates, runSeed = (seed, run) => run({ request: requestFor(seed) }) } = campaign;
   // Abort the remaining seeds once the verdict is final. Outside the simulation, many seeds run at the same time, and
-  // each might otherwise spend time on confirming a failure of its own.
+  // each might otherwise wait for minutes to decide a possible failure of its own.
   const complete = new AbortController();
   const onComplete = isolates && (() => complete.abort());
   const stop = AbortSignal.any([signal, complete.signal]);
@@ -206,8 +205,7 @@ async function runOnRealNodes(
     if (run.folder !== null) folders.push(run.folder.name);
     firstError ??= run.saveError;
     const result = judgeByKnown(seedResult(run, faultNemesisNames(test)), setup.comparison);
-    const isFirstSeen = hasSeen(result) && !hasSeen(selected?.result ?? result);
-    if (selected === null || isFirstSeen || isNewFailure(result)) selected = { result, run };
+    if (selected === null || rankResult(result) > rankResult(selected.result)) selected = { result, run };
     await setup.observer.writeReports(run, seeds.count === 1 ? 'only-seed' : 'seed');
     return result;
   };

@@ -5,8 +5,9 @@
  * leaked in.
  */
 import { HarnessError } from '../../core/errors.ts';
-import { areRunaways, isFailing, type SeedResult } from '../seed-result.ts';
+import { type SeedResult, areRunaways, isFailing, isInterrupted } from '../seed-result.ts';
 import type { RunSeed } from './run-seeds.ts';
+import { hasSeen } from '../../run/judge/evidence.ts';
 
 /** One step of a simulation: machine `who` handled `input` at virtual time `at`, in nanoseconds. */
 export interface Step {
@@ -53,14 +54,14 @@ export const runTwice =
   async (seed) => {
     const one = await first.run(seed);
     if (!check.runsTwice(one)) return one;
-    // Remember a failure, so that it is reported even if a later run throws.
-    let failed = isFailing(one) ? one : null;
+    // Remember a failure or an unexplained observation, so that it is reported even if a later run throws.
+    let seen = hasSeen(one) ? one : null;
     try {
       const other = await second
         .run(seed)
         .catch((error: unknown) => (signal?.aborted === true ? null : Promise.reject(error)));
-      if (other === null) return one;
-      failed ??= isFailing(other) ? other : null;
+      if (other === null || isInterrupted(other)) return one;
+      seen ??= hasSeen(other) ? other : null;
       if (one.trace === null || other.trace === null)
         throw new HarnessError(`Seed ${seed} produced no trace to compare.`);
       const compared = { ...one, compared: true };
@@ -71,8 +72,8 @@ export const runTwice =
         ? { ...reportDivergence(compared, other, difference), isNondeterministic: true }
         : { ...reportLimit(compared, other, limit, difference), isNondeterministic: true };
     } catch (error) {
-      if (failed === null) throw error;
-      return failed;
+      if (seen === null) throw error;
+      return seen;
     }
   };
 

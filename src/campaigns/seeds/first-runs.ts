@@ -20,6 +20,7 @@ import { type SeedResult, isRunaway, seedResult } from '../seed-result.ts';
 import { identifyGroup } from './failure-groups.ts';
 import { hasSeen } from '../../run/judge/evidence.ts';
 import { runTrial } from '../trial.ts';
+import { traitsOf } from '../../core/environment-traits.ts';
 
 type Saving = Omit<RunSettings, 'test' | 'environment' | 'signal'>;
 
@@ -51,16 +52,18 @@ const isWorthKeeping = (result: SeedResult, kept: ReadonlySet<string>): boolean 
  * seed without a recording.
  */
 export async function recordFirstRun(order: RecordingOptions, unsaved: RunSettings): Promise<FinishedRun> {
+  // A run in real time may not repeat, so a second one must never replace it.
+  const { isDeterministic } = traitsOf(unsaved.test.plan.environment);
   const finished = await runInFolder(order, unsaved).catch((error: unknown) =>
-    // This error withholds a verdict, and a second run must not replace it with a pass.
-    error instanceof BlockedError ? Promise.reject(error) : null,
+    // A blocked attempt withholds a verdict, and a second run must not replace it with a pass.
+    isDeterministic && !(error instanceof BlockedError) ? null : Promise.reject(error),
   );
   // Passwords must not reach the disk. The main thread looks them up again.
   const stored = { ...finished, folder: null, passwords: undefined };
   if (finished?.folder == null || finished.saveError !== null) removeFolder(order.path);
   else ignoreErrors(() => writeFileSync(join(order.path, resultFile), serialize(stored)));
   // A full disk must not change the verdict, and an error must not name the deleted folder, so run again without it.
-  return finished?.saveError === null ? finished : await runTrial(unsaved);
+  return finished !== null && (finished.saveError === null || !isDeterministic) ? finished : await runTrial(unsaved);
 }
 
 async function runInFolder({ path, saving, kept }: RecordingOptions, unsaved: RunSettings): Promise<FinishedRun> {

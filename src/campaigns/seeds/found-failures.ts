@@ -1,6 +1,6 @@
 /**
- * Saves the runs of a simulated campaign. It reports and saves each failure and each unexplained observation at once, because the campaign may run for
- * hours and be killed before it ends.
+ * Saves the runs of a simulated campaign. It reports and saves each failure and each unexplained observation at once,
+ * because the campaign may run for hours and be killed before it ends.
  */
 import { ignoreErrors } from '../../core/errors.ts';
 import { capabilitiesOf } from '../../protocol/system-capabilities.ts';

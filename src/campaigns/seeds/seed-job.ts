@@ -30,7 +30,7 @@ export interface PlannedRun {
   readonly reportsHang?: boolean;
   /** Whether the run may be aborted once the search has run too far past `--for` (see `Deadline`). */
   readonly mayDrop?: boolean;
-  /** Set if the seed already has a cluster running. This run then does not wait for room for another one. */
+  /** Set for a simulation that runs beside the seed's isolated run. It does not count toward the limit on clusters. */
   readonly isBeside?: true;
 }
 

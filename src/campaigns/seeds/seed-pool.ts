@@ -4,12 +4,19 @@
  */
 import { addAbortListener, setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
-import { Interruption } from '../../core/errors.ts';
+import { Interruption, UnsupportedError } from '../../core/errors.ts';
 import { ownCpuSeconds } from '../../environments/supervisor/supervised-cpu.ts';
 import type { PlanRequest } from '../../run/plan/expand.ts';
 import type { RunningSeed } from '../events.ts';
-import { type SeedResult, interruptedResult, isFailing, isNew, isNewFailure } from '../seed-result.ts';
-import type { RunTrial, TrialRequest, TrialResult } from '../trials/candidate.ts';
+import {
+  type SeedResult,
+  interruptedResult,
+  isFailing,
+  isNew,
+  isNewFailure,
+  unexplainedResult,
+} from '../seed-result.ts';
+import type { TrialRunner, TrialRequest, TrialResult } from '../trials/candidate.ts';
 import { clustersPerCore, countMaxClusters, followIdleTime } from './cluster-limit.ts';
 import { type DeterminismCheck, type SeedThread, runTwice } from './determinism.ts';
 import type { RecordingOptions } from './first-runs.ts';
@@ -51,7 +58,10 @@ type Job = SeedJob & { readonly needsHash: boolean };
 export interface RunnerOptions {
   /** Aborting it rejects the unfinished seeds, and terminates their workers. */
   readonly signal?: AbortSignal;
-  /** Fires with `signal` if the user has interrupted the command. A run with something pending then gets a result. */
+  /**
+   * Fires with `signal` if the user has interrupted the command. A run that is checking a possible failure then returns
+   * `interruptedResult` instead of rejecting.
+   */
   readonly interruption?: AbortSignal;
   /**
    * Fires once the search has run too far past `--for`. It aborts the runs with `mayDrop`, except those with something
@@ -203,13 +213,13 @@ export class SeedPool implements AsyncDisposable {
   }
 
   /**
-   * Returns one `RunTrial` function per processor. Once `signal` is aborted, every trial resolves at once as if it had
+   * Returns one `TrialRunner` function per processor. Once `signal` is aborted, every trial resolves at once as if it had
    * not failed, and the thread of an unfinished trial is terminated.
    */
-  trialRunners(signal: AbortSignal): readonly RunTrial[] {
+  trialRunners(signal: AbortSignal): readonly TrialRunner[] {
     // Remove the listener limit, because each running trial adds a listener to the signal.
     setMaxListeners(0, signal);
-    return Array.from({ length: this.#size }, () => (request) => this.#runTrial(request, signal));
+    return Array.from({ length: this.#size }, () => (request) => this.#runCandidate(request, signal));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -229,7 +239,7 @@ export class SeedPool implements AsyncDisposable {
     return taken;
   }
 
-  /** Executes a job, unless it is dropped or interrupted. What the run has seen decides how it then ends. */
+  /** Executes a job, unless it is dropped or interrupted. */
   async #watch(
     job: Job,
     threads: Workers<SeedRunner>,
@@ -249,8 +259,11 @@ export class SeedPool implements AsyncDisposable {
     try {
       return await this.#execute(job, threads, onProgress, AbortSignal.any([signal, cancelled, dropped.signal]));
     } catch (error) {
-      const pending = interrupted?.aborted === true ? running.progress?.pending : undefined;
-      if (pending !== undefined) return interruptedResult(seed, pending.text);
+      const pending = running.progress?.pending?.text;
+      if (pending !== undefined && interrupted?.aborted === true) return interruptedResult(seed, pending);
+      // If the run's process has died, the search would run the seed in its other place, and forget what it has seen.
+      if (pending !== undefined && job.isolation !== undefined && error instanceof UnsupportedError)
+        return unexplainedResult(seed, 'lost-run', `The run ended before it could judge ${pending}. ${error.message}`);
       throw error instanceof Interruption && !signal.aborted ? new Overdue(true) : error;
     } finally {
       this.running.delete(running);
@@ -270,7 +283,7 @@ export class SeedPool implements AsyncDisposable {
     return enclosures.use(signal, (worker) => worker.run({ ...job, isolation }, onProgress, signal));
   }
 
-  async #runTrial(request: TrialRequest, signal: AbortSignal): Promise<TrialResult> {
+  async #runCandidate(request: TrialRequest, signal: AbortSignal): Promise<TrialResult> {
     try {
       return await this.#threads.use(signal, (worker) => worker.trial(request));
     } catch (error) {

@@ -4,7 +4,7 @@ import { type RunPlan, type Test, scriptIn } from '../../run/plan/plan.ts';
 import { faultsIn } from '../../run/plan/script.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
-import type { RunTrial } from '../trials/candidate.ts';
+import type { TrialRunner } from '../trials/candidate.ts';
 import { withBriefWait, withFullWait } from './brief-waits.ts';
 import { shrinkSimulation } from './shrink-simulation.ts';
 
@@ -28,7 +28,7 @@ it('moves the calls that show a stall with the end of the recovery time', () => 
 
 it.each([1, 2])('a stall that needs %i faults to outlast the whole recovery time keeps as many', async (needed) => {
   let fullWaits = 0;
-  const runner: RunTrial = async (request) => {
+  const runner: TrialRunner = async (request) => {
     const played = scriptIn(request.plan)!;
     const isFull = request.plan.stallTime === seconds(60);
     fullWaits += Number(isFull);

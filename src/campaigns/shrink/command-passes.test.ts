@@ -4,7 +4,7 @@ import { instant } from '../../core/time.ts';
 import type { Script } from '../../run/plan/script.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, heal, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
-import type { FailedTrial, RunTrial } from '../trials/candidate.ts';
+import type { FailedTrial, TrialRunner } from '../trials/candidate.ts';
 import { commandPasses } from './command-passes.ts';
 import { type Problem, Search, Trials } from './search.ts';
 
@@ -47,7 +47,7 @@ async function shrink(object?: string): Promise<{ script: Script; tried: Script[
     end: { at: instant(304 * second) },
   });
   const tried: Script[] = [];
-  const runner: RunTrial = async ({ plan: { pattern } }) => {
+  const runner: TrialRunner = async ({ plan: { pattern } }) => {
     if (pattern.kind !== 'script') throw new Error('A trial must play a script');
     tried.push(pattern.script);
     return { steps: 1, work: 1, failed: fails(pattern.script) ? toFailure(pattern.script, object) : null };

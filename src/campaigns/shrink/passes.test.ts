@@ -6,7 +6,7 @@ import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, heal, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
 import { trimStart } from './passes.ts';
 import { type Problem, Search, Trials } from './search.ts';
-import type { FailedTrial, RunTrial } from '../trials/candidate.ts';
+import type { FailedTrial, TrialRunner } from '../trials/candidate.ts';
 
 const ms = 1e6;
 
@@ -44,7 +44,7 @@ it('starts at the counterexample, with the last earlier write and the faults tha
     ],
   };
   const tried: Script[] = [];
-  const runner: RunTrial = async ({ plan }) => {
+  const runner: TrialRunner = async ({ plan }) => {
     if (plan.pattern.kind === 'script') tried.push(plan.pattern.script);
     return { steps: 1, work: 1, failed: null };
   };

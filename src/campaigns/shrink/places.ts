@@ -16,7 +16,7 @@ import { tryCandidate, withOwnNemeses } from '../trials/candidate.ts';
 import { reopenEnvironment } from '../reopen-environment.ts';
 import { type Candidate, removeFaults, replaceActions, scriptedPlan } from '../trials/edits.ts';
 import { isLoop } from '../trials/failure.ts';
-import type { RunTrial } from '../trials/candidate.ts';
+import type { TrialRunner } from '../trials/candidate.ts';
 import { IsolatedWorker } from '../seeds/isolated-worker.ts';
 import type { ShrinkSettings } from './saved-result.ts';
 
@@ -29,12 +29,12 @@ export interface Place {
   readonly original: Candidate;
   /** How many times to run the unshrunk script here before concluding that its failure does not recur. */
   readonly maxAttempts: number;
-  readonly createRunner: (abandon: AbortSignal) => RunTrial;
+  readonly createRunner: (abandon: AbortSignal) => TrialRunner;
 }
 
 /** Wraps `run`. If the signal `abandon` fires during a trial, the wrapper returns at once and reports no failure. */
 const unlessAbandoned =
-  (run: RunTrial, abandon: AbortSignal): RunTrial =>
+  (run: TrialRunner, abandon: AbortSignal): TrialRunner =>
   async (request) =>
     (await unlessAborted(run(request), abandon)) ?? { steps: 0, work: 0, failed: null };
 
@@ -99,7 +99,7 @@ export class Places implements AsyncDisposable {
       // then disappears, shrink-run.ts falls back to a script with exact times.
       original: isReal ? original : restrictFaults(original, (fault) => !needsExactTimes(fault)),
       maxAttempts: 1,
-      createRunner: (abandon) => pool.trialRunners(abandon)[0] as RunTrial,
+      createRunner: (abandon) => pool.trialRunners(abandon)[0] as TrialRunner,
     };
     const real: Place = {
       label: `on real nodes (${plan.environment})`,
@@ -132,9 +132,9 @@ export class Places implements AsyncDisposable {
     await this.#runner.close();
   }
 
-  #runIsolated(abandon: AbortSignal): RunTrial {
+  #runIsolated(abandon: AbortSignal): TrialRunner {
     abandon.addEventListener('abort', () => void this.#runner.close());
-    const run: RunTrial = async (request) => {
+    const run: TrialRunner = async (request) => {
       const { plan, system } = resolve(request.plan, this.#settings.catalogue);
       const layout = { nodes: plan.nodes, options: systemOptionsOf(plan) };
       const images = await provideImages(system as StoreSystem, layout, abandon);

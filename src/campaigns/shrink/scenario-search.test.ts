@@ -3,7 +3,7 @@ import { instant, seconds } from '../../core/time.ts';
 import type { PlayedScenario } from '../../run/schedule/failovers/recording.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
-import type { FailedTrial, RunTrial } from '../trials/candidate.ts';
+import type { FailedTrial, TrialRunner } from '../trials/candidate.ts';
 import { shortenScenarios } from './scenario-search.ts';
 import { Trials } from './search.ts';
 
@@ -34,7 +34,7 @@ const name = (scenarios: readonly PlayedScenario[]): string => scenarios.map((on
 async function shorten(original: FailedTrial, fails: (scenarios: string) => boolean, work: number) {
   const tried = [] as string[];
   const seeds = new Set<number>();
-  const runner: RunTrial = async ({ plan: { pattern, seed } }) => {
+  const runner: TrialRunner = async ({ plan: { pattern, seed } }) => {
     const scenarios = (pattern.kind === 'failovers' && pattern.scenarios) || [];
     tried.push(name(scenarios));
     seeds.add(seed);

@@ -30,7 +30,7 @@ export type Purpose =
   | { readonly kind: 'reproduce' | 'shorten' | 'repeat' }
   | { readonly kind: 'remove'; readonly faults: readonly ScriptedFault[] };
 
-export type RunTrial<Run> = (schedule: RecordedSchedule, purpose: Purpose) => Promise<ScheduleTrial<Run>>;
+export type RunSchedule<Run> = (schedule: RecordedSchedule, purpose: Purpose) => Promise<ScheduleTrial<Run>>;
 
 export interface ShrunkSchedule<Run> {
   readonly schedule: RecordedSchedule;
@@ -56,16 +56,16 @@ interface Failing<Run> {
   readonly run: Run;
 }
 
-/** Returns null if the failure never recurred. The search ends when `runTrial` skips the remaining schedules. */
+/** Returns null if the failure never recurred. The search ends when `runSchedule` skips the remaining schedules. */
 export async function shrinkSchedule<Run>(
   original: RecordedSchedule,
   failedAt: number,
-  runTrial: RunTrial<Run>,
+  runSchedule: RunSchedule<Run>,
 ): Promise<ShrunkSchedule<Run> | null> {
-  let failing = await reproduce(original, failedAt, runTrial);
+  let failing = await reproduce(original, failedAt, runSchedule);
   if (failing === null) return null;
   for (;;) {
-    const result: Failing<Run> | ShrunkSchedule<Run> = await reduce(failing, runTrial);
+    const result: Failing<Run> | ShrunkSchedule<Run> = await reduce(failing, runSchedule);
     if ('recurrence' in result) return result;
     failing = result;
   }
@@ -78,7 +78,7 @@ export async function shrinkSchedule<Run>(
 async function reproduce<Run>(
   original: RecordedSchedule,
   failedAt: number,
-  runTrial: RunTrial<Run>,
+  runSchedule: RunSchedule<Run>,
 ): Promise<Failing<Run> | null> {
   const cut = cutAfter(original, failedAt);
   const nearest = nearestFirst(cut.faults, failedAt);
@@ -92,7 +92,7 @@ async function reproduce<Run>(
   while (candidates.length > 0) {
     const batch = candidates;
     for (const schedule of batch) {
-      const trial = await runTrial(schedule, { kind: 'reproduce' });
+      const trial = await runSchedule(schedule, { kind: 'reproduce' });
       if (trial.verdict === 'recurred') return { ...trial, schedule };
       if (trial.verdict === 'skipped') candidates = candidates.filter((other) => other !== schedule);
     }
@@ -117,7 +117,7 @@ const maxShortenings = 2;
 /** Returns a smaller failing schedule, or the final result if none was found. */
 async function reduce<Run>(
   failing: Failing<Run>,
-  runTrial: RunTrial<Run>,
+  runSchedule: RunSchedule<Run>,
 ): Promise<Failing<Run> | ShrunkSchedule<Run>> {
   const { schedule, failedAt, run } = failing;
   const suspects = nearestFirst(schedule.faults, failedAt).toReversed();
@@ -140,7 +140,7 @@ async function reduce<Run>(
     if (steps.length === 0) return conclude(true);
     if (open.length > 0) steps.push([schedule, { kind: 'repeat' }]);
     for (const [candidate, purpose] of steps) {
-      const trial = await runTrial(candidate, purpose);
+      const trial = await runSchedule(candidate, purpose);
       if (trial.verdict === 'skipped') return conclude(false);
       if (trial.verdict === 'undecided' || trial.verdict === 'other-failure') continue;
       if (purpose.kind === 'repeat') {

@@ -5,7 +5,7 @@ import { fakeTest } from '../../run/testing/fake-test.ts';
 import { scriptOf } from '../../run/testing/scripts.ts';
 import { type Candidate, scriptedPlan } from '../trials/edits.ts';
 import { type Problem, Search, Trials, withoutRepeats } from './search.ts';
-import type { FailedTrial, RunTrial, TrialRequest } from '../trials/candidate.ts';
+import type { FailedTrial, TrialRunner, TrialRequest } from '../trials/candidate.ts';
 import { scriptIn } from '../../run/plan/plan.ts';
 
 const { plan } = fakeTest();
@@ -33,7 +33,7 @@ describe('trials', () => {
   /** Each trial takes 10 steps. The lower its seed, the later it finishes. */
   function pool(size: number, failing: readonly number[], timeUsed = (_started: number): number => 0) {
     const started: number[] = [];
-    const runner: RunTrial = async ({ plan: { seed } }) => {
+    const runner: TrialRunner = async ({ plan: { seed } }) => {
       started.push(seed);
       for (let turn = seed; turn < 20; turn++) await Promise.resolve();
       return { steps: 10, work: 10, failed: failing.includes(seed) ? failedWith() : null };
@@ -85,7 +85,7 @@ describe('a search', () => {
   function startSearch(results: { readonly [seed: number]: FailedTrial }, more: Partial<Problem> = {}) {
     const tried: number[] = [];
     const changes: number[] = [];
-    const runner: RunTrial = async (request) => {
+    const runner: TrialRunner = async (request) => {
       const seed = scriptIn(request.plan)?.seed ?? -1;
       tried.push(seed);
       return { steps: 1, work: 1, failed: results[seed] ?? null };
@@ -162,7 +162,7 @@ it('the plan of a candidate keeps the options, and takes its nodes and phases fr
 
 it('a trial without the failure is not run again, even on another runner', async () => {
   const started: number[] = [];
-  const runner: RunTrial = async ({ plan: { seed } }) => {
+  const runner: TrialRunner = async ({ plan: { seed } }) => {
     started.push(seed);
     return { steps: 1, work: 1, failed: seed === 2 ? failedWith() : null };
   };

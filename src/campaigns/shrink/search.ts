@@ -6,7 +6,7 @@ import { listElections } from '../../run/script/recorded-failure.ts';
 import { type Candidate, scriptedPlan } from '../trials/edits.ts';
 import { alignTo } from '../trials/election-alignment.ts';
 import { isLoop, isStall } from '../trials/failure.ts';
-import type { FailedTrial, RunTrial, TrialRequest, TrialResult } from '../trials/candidate.ts';
+import type { FailedTrial, TrialRunner, TrialRequest, TrialResult } from '../trials/candidate.ts';
 import type { FailureId } from '../../report/failure-id.ts';
 
 /** Shrinking stops when it has used up its work or its time. */
@@ -20,14 +20,14 @@ export interface Budget {
 
 /** Runs trials, several at a time, and keeps count of their cost. */
 export class Trials {
-  readonly #runners: readonly RunTrial[];
+  readonly #runners: readonly TrialRunner[];
   readonly #budget: Budget;
   /** A fraction of the budget. No trial starts once this fraction has been used. */
   limit: number = Infinity;
   /** The total work of all trials. Discarded speculative trials are excluded, so it is independent of the core count. */
   work = 0;
 
-  constructor(runners: readonly RunTrial[], budget: Budget) {
+  constructor(runners: readonly TrialRunner[], budget: Budget) {
     this.#runners = runners;
     this.#budget = budget;
   }
@@ -54,7 +54,7 @@ export class Trials {
     const started: { readonly request: Request; result: TrialResult }[] = [];
     let isFound = false;
     let spent = this.work;
-    const serve = async (runner: RunTrial): Promise<void> => {
+    const serve = async (runner: TrialRunner): Promise<void> => {
       while (!isFound && spent < maxWork && !this.isOver) {
         const next = iterator.next();
         if (next.done === true) return;
@@ -86,7 +86,7 @@ export class Trials {
 /**
  * Wraps runners with a cache of the trials that did not fail, because different passes often try the same candidate.
  */
-export function withoutRepeats(runners: readonly RunTrial[]): readonly RunTrial[] {
+export function withoutRepeats(runners: readonly TrialRunner[]): readonly TrialRunner[] {
   const passed = new Map<string, TrialResult>();
   return runners.map((runner) => async (request) => {
     const key = createHash('sha256')

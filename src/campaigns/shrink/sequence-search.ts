@@ -12,7 +12,7 @@ import type { RunSize } from '../../report/shrinkage.ts';
 import type { RunPlan } from '../../run/plan/plan.ts';
 import { type Action, type CallAction, faultsIn } from '../../run/plan/script.ts';
 import { type Candidate, removeFaults, removeNode, withScript } from '../trials/edits.ts';
-import { type RunTrial, withVerdict } from '../trials/candidate.ts';
+import { type TrialRunner, withVerdict } from '../trials/candidate.ts';
 import { commands, keepLastCommands, laterDumps, listUnrelatedCommands, simplifyCommands } from './command-passes.ts';
 import { removeChunks, removeEach, tryEach } from './delta-debugging.ts';
 import { faults } from './passes.ts';
@@ -33,7 +33,7 @@ export interface SequenceProblem {
   readonly minNodes: number;
   /** How many times to run the unshrunk script before concluding that its failure does not recur. */
   readonly maxAttempts: number;
-  readonly runner: RunTrial;
+  readonly runner: TrialRunner;
   readonly budget: Budget;
   readonly onChange: (smallest: ShrunkSequence) => void;
 }
@@ -202,7 +202,7 @@ export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSe
   // smaller script several times.
   const attempts = 1 + 2 * Math.max(0, found.request.index + 1 - starts.length);
   let hasUndecided = false;
-  const fresh: RunTrial = (request) =>
+  const fresh: TrialRunner = (request) =>
     repeating(
       problem.runner,
       attempts,
@@ -213,7 +213,7 @@ export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSe
       hasUndecided ||= request.plan.nodes.length === search.best.nodes.length;
       return { steps: 0, work: 1, failed: null };
     });
-  const [cached] = withoutRepeats([fresh]) as [RunTrial];
+  const [cached] = withoutRepeats([fresh]) as [TrialRunner];
   let runner = cached;
   // Outside the simulation, a trial can pass by chance. A retry must then run it again, and not use its cached result.
   const retry = async (pass: () => Promise<void>): Promise<void> => {
@@ -235,7 +235,7 @@ export async function shrinkSequence(problem: SequenceProblem): Promise<ShrunkSe
 
 /** Wraps `runner` so that it runs each trial up to `attempts` times, and stops at the first run that fails. */
 const repeating =
-  (runner: RunTrial, attempts: number): RunTrial =>
+  (runner: TrialRunner, attempts: number): TrialRunner =>
   async (request) => {
     let work = 0;
     const runOnce = async () => {

@@ -23,7 +23,7 @@ import { type Waits, lengthen, measureWaits } from '../trials/brief-calls.ts';
 import { type Candidate, scriptedPlan } from '../trials/edits.ts';
 import { countNeededPasses } from '../trials/real-script.ts';
 import { findFailureEnd, withOwnNemeses, withVerdict } from '../trials/candidate.ts';
-import type { RunTrial } from '../trials/candidate.ts';
+import type { TrialRunner } from '../trials/candidate.ts';
 import { shrinkingOf } from './load-shrinking.ts';
 import { type Place, Places } from './places.ts';
 import { type ShrinkRunResult, type ShrinkSettings, runShrunk, unconfirmed } from './saved-result.ts';
@@ -151,7 +151,7 @@ class CommandShrinker {
     }
   }
 
-  #createRunner(place: Place, abandon: AbortSignal): RunTrial {
+  #createRunner(place: Place, abandon: AbortSignal): TrialRunner {
     const runner = place.createRunner(abandon);
     return (request) => runner({ ...request, waits: this.#waits });
   }
@@ -182,7 +182,7 @@ class CommandShrinker {
           onStage?.(`Removing commands and faults ${place.label}`);
           onProgress?.(found.size, () => this.#toPlan(home, found));
         };
-        smallest = await shrinkSequence({ ...problem, runner: runners[0] as RunTrial, budget, onChange });
+        smallest = await shrinkSequence({ ...problem, runner: runners[0] as TrialRunner, budget, onChange });
         return smallest && this.#toPlan(home, smallest);
       },
     );
@@ -255,10 +255,10 @@ class CommandShrinker {
   async #measureRate(place: Place, plan: RunPlan): Promise<FailureRate> {
     const { failure, observer } = this.#settings;
     const { ended } = this.#session;
-    const runTrial = this.#createRunner(place, ended);
+    const runCandidate = this.#createRunner(place, ended);
     note(observer, `The shrunk commands do not fail in simulation. Measuring how often they fail ${place.label}.`);
     const runOnce = async () => {
-      const result = await runTrial({ plan, failure });
+      const result = await runCandidate({ plan, failure });
       return ended.aborted ? null : withVerdict(result);
     };
     const { counts } = await repeat(

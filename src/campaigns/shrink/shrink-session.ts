@@ -13,7 +13,7 @@ import { GracePeriod } from '../grace-period.ts';
 import { kindOf } from '../kinds/kind-of.ts';
 import type { ShrinkingCommand } from '../kinds/kind.ts';
 import { type Setup, savingSettings } from '../run-test.ts';
-import type { RunTrial } from '../trials/candidate.ts';
+import type { TrialRunner } from '../trials/candidate.ts';
 import type { Budget } from './search.ts';
 
 export interface SessionSettings extends Pick<Setup, 'catalogue' | 'store' | 'keepData' | 'observer'> {
@@ -27,7 +27,7 @@ export interface SessionSettings extends Pick<Setup, 'catalogue' | 'store' | 'ke
 /** The trial runners, the budget and the progress callbacks that `ShrinkSession.search` passes to a shrinking algorithm. */
 export interface SearchTools {
   /** One runner for each trial that may run at the same time. */
-  readonly runners: readonly RunTrial[];
+  readonly runners: readonly TrialRunner[];
   /** When the budget is used up, shrinking returns the smallest run so far. */
   readonly budget: Budget;
   /** Called with the text for the progress line, such as `Removing faults and calls`. */
@@ -120,7 +120,7 @@ export class ShrinkSession implements Disposable {
    */
   async search(
     stage: string,
-    createRunners: (abandon: AbortSignal) => readonly RunTrial[],
+    createRunners: (abandon: AbortSignal) => readonly TrialRunner[],
     shrink: (tools: SearchTools) => Promise<RunPlan | null>,
   ): Promise<SearchResult> {
     const { observer } = this.#settings;
@@ -131,7 +131,7 @@ export class ShrinkSession implements Disposable {
     let reserveMs = 0;
     const timeUsed = (): number => (signal.aborted ? 1 : (performance.now() - start) / (timeLimitMs - reserveMs));
     const abandon = new AbortController();
-    const runners = createRunners(abandon.signal).map((runner): RunTrial => async (request) => {
+    const runners = createRunners(abandon.signal).map((runner): TrialRunner => async (request) => {
       const startedAt = performance.now();
       const result = await runner(request);
       if (result.failed !== null && timeUsed() < 1)

@@ -5,7 +5,7 @@ import { faultsIn } from '../../run/plan/script.ts';
 import { fakeTest } from '../../run/testing/fake-test.ts';
 import { call, heal, inject, kill, scriptOf } from '../../run/testing/scripts.ts';
 import { shrinkSimulation } from './shrink-simulation.ts';
-import type { RunTrial } from '../trials/candidate.ts';
+import type { TrialRunner } from '../trials/candidate.ts';
 import { listFailures } from '../../run/facts/failure-identity.ts';
 import { matches } from '../../report/failure-id.ts';
 
@@ -31,7 +31,7 @@ async function shrink(
 ) {
   const test = fakeTest();
   const plans: RunPlan[] = [];
-  const runner: RunTrial = async ({ plan, failure }) => {
+  const runner: TrialRunner = async ({ plan, failure }) => {
     plans.push(plan);
     const script = scriptIn(plan) ?? recorded;
     const calls = script.actions.flatMap(({ type }) => (type === 'call' ? ['effect' as const] : []));
@@ -103,7 +103,7 @@ async function shrinkFailovers(short: { readonly rule: string | undefined; reado
     draws: {},
     stalls: [],
   }));
-  const runner: RunTrial = async ({ plan, failure }) => {
+  const runner: TrialRunner = async ({ plan, failure }) => {
     const scenarios = plan.pattern.kind === 'failovers' ? (plan.pattern.scenarios ?? all) : [];
     // The cluster of a short run is ready sooner.
     const readyAt = (scenarios === all ? 2000 : 1000) * ms;

@@ -422,7 +422,7 @@ function describePlan(
   areNeeded: boolean,
 ): RunPlan {
   const { trace, roles, settledAt } = result;
-  // If the trial has not shown the original harm, only the final reads can still show it.
+  // A trial without the final reads may show no loss of data. The saved script then needs those reads.
   const gainsReads = !matches(result.found, original, 'harm') && candidate.script.ending.kind === 'stop';
   const after = gainsReads ? before : anomalyOf(result);
   const ending = gainsReads ? ({ kind: 'recover' } as const) : candidate.script.ending;

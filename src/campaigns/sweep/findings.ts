@@ -51,9 +51,9 @@ export class SavedFindings implements AsyncDisposable {
   }
 
   /**
-   * If the case is the first to show its finding or its unexplained observation, starts saving the case, and returns it with `folder` set. Any other
-   * case is returned unchanged. The plan is written at once, so that the case can be replayed even if the sweep is
-   * interrupted.
+   * If the case is the first to show its finding or its unexplained observation, starts saving the case, and returns it
+   * with `folder` set. Any other case is returned unchanged. The plan is written at once, so that the case can be
+   * replayed even if the sweep is interrupted.
    */
   add(request: PlanRequest, one: CaseResult, own: SeedResult): CaseResult {
     const isWanted = isFinding(one) || isUnexplained(one);

@@ -71,7 +71,7 @@ export interface FailedTrial {
   readonly roles: readonly RoleChange[];
   /** The scenarios of `--fault-pattern failovers`. Empty for any other pattern, and for a script. */
   readonly scenarios: readonly PlayedScenario[];
-  /** The run's own identity for the failure. */
+  /** The failure as this run reported it. */
   readonly found: FailureId;
   /** For the workload `commands`, the object (such as a key or a table) that differed between two dumps of the data. */
   readonly object?: string | undefined;
@@ -85,9 +85,9 @@ export interface FailedTrial {
  */
 export type CallRole = 'evidence' | 'effect' | 'inert';
 
-export type RunTrial = (request: TrialRequest) => Promise<TrialResult>;
+export type TrialRunner = (request: TrialRequest) => Promise<TrialResult>;
 
-/** Adds the verdict that `repeat` counts. Shrinking does not tell a pass from any other run without the failure. */
+/** Adds the verdict that `repeat` counts. For shrinking, any run without the failure counts as passed. */
 export const withVerdict = (result: TrialResult): TrialResult & Pick<Trial, 'verdict'> => ({
   ...result,
   verdict: result.failed === null ? 'passed' : 'recurred',

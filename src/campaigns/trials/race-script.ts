@@ -38,9 +38,15 @@ export function readRace(
   return { ...script, actions, end: { at }, failed: true, failedWith: listTiming(plan) };
 }
 
-/** Returns the race of a plan whose script consists of one, and otherwise undefined. */
+/**
+ * Returns the race of a plan whose script consists of one, and otherwise undefined. If the script has a failure rate, its
+ * race has too few repetitions to rule out the failure, so it is repeated like any other script.
+ */
 export function findRace(plan: RunPlan): RaceCommand | undefined {
   const script = scriptIn(plan);
-  const last = script?.isSequential === true && script.actions.length <= 2 ? script.actions.at(-1) : undefined;
+  const last =
+    script?.isSequential === true && script.rate === undefined && script.actions.length <= 2
+      ? script.actions.at(-1)
+      : undefined;
   return last?.type === 'call' && isRaceCommand(last.value) ? last.value : undefined;
 }

@@ -62,7 +62,7 @@ export class ProgressMeter {
   #findPending(run: RunState, now: Instant): Pending | undefined {
     const { test, phase, suspicion, pendingDifference: object } = run;
     const call = run.operations.openCall;
-    if (run.hasFinding) return { text: 'a crash or another finding' };
+    if (run.hasFinding) return { text: 'a possible crash or stall' };
     if (suspicion !== undefined) return { text: suspicion.text };
     if (!loadOf(test).checksRecovery || call === undefined || phase === 'end') return undefined;
     const waited = now - Math.max(this.#lastCompletion, this.#lastFault) - minPendingTime;

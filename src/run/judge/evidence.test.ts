@@ -6,8 +6,8 @@ const spin = { kind: 'coverage', observations: [{ kind: 'spin' }] };
 test.each([
   ['too few operations', 'inconclusive', { reasonData: [{ kind: 'coverage' }] }, 'too-little'],
   ['a slow reply', 'inconclusive', { commandTally: { unanswered: {} } }, 'too-little'],
-  ['a rare race', 'inconclusive', { commandTally: { unexplained: { kind: 'race', anomaly: 'a' } } }, 'unexplained'],
-  ['a silent node', 'inconclusive', { commandTally: { unexplained: { kind: 'silent-node' } } }, 'unexplained'],
+  ['a rare race', 'inconclusive', { commandTally: { unexplained: [{ kind: 'race', anomaly: 'a' }] } }, 'unexplained'],
+  ['a silent node', 'inconclusive', { commandTally: { unexplained: [{ kind: 'silent-node' }] } }, 'unexplained'],
   ['a spin after another gap', 'inconclusive', { reasonData: [{ kind: 'coverage' }, spin] }, 'unexplained'],
   [
     'a failure after a refused call',

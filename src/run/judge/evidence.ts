@@ -2,7 +2,7 @@
  * The rule of evidence, which every command applies to every run. A run is in one of four states:
  *
  * - `failed`: it has shown something that a slow machine cannot explain, such as a crash, a failed integrity check, or
- *   data that stayed lost for the whole wait. It fails at first sight. Repeating it only decides whether it can be shrunk
+ *   data that stayed lost for the whole wait. It counts without a rerun. Repeating it only decides whether it can be shrunk
  *   and replayed.
  * - `unexplained`: it has seen something that may be a failure, but that harness can neither prove nor excuse. The run is
  *   saved and named, and its command cannot exit with 0 unless a known failure tolerates the observation.
@@ -13,8 +13,9 @@
  * cannot.
  */
 import { ofKind } from '../../core/observed/observations.ts';
-import type { FailureId } from '../../report/failure-id.ts';
+import { type FailureId, distinctSymptoms } from '../../report/failure-id.ts';
 import type { RunOutcome, RunReport } from '../../report/run-report.ts';
+import type { Unexplained } from '../../core/command-tally.ts';
 
 export type Evidence = 'passed' | 'too-little' | 'unexplained' | 'failed';
 
@@ -34,25 +35,27 @@ export const hasSeen = (run: Judged): boolean => ['failed', 'unexplained'].inclu
 /** The fraction of a passing command's runs that may have tested too little. */
 export const maxTooLittle = 0.2;
 
-/** Returns the identity of an unexplained observation that is not a suspected violation. */
+/** Returns the identity of an unexplained observation, such as a silent node. */
 export const toObservation = (finding: string, message?: string): FailureId => ({
   kind: 'finding',
   finding,
   ...(message !== undefined && { message }),
 });
 
-/**
- * Lists the unexplained observations of a run that has neither passed nor failed. A race that recurs too rarely gets the
- * identity of the violation that it may be, so that one known failure covers both.
- */
+/** A race that recurs too rarely gets the identity that it would have if it were confirmed. One known failure covers both. */
+function identifyUnexplained(seen: Unexplained): FailureId {
+  if (seen.kind === 'race') return { kind: 'violation', claim: 'atomicity', anomaly: seen.anomaly };
+  return toObservation(seen.kind, 'sessions' in seen ? seen.sessions : undefined);
+}
+
+/** Lists the unexplained observations of a run that has neither passed nor failed. */
 export function listObservations({
   outcome,
   reasonData = [],
   commandTally,
 }: Pick<RunReport, 'outcome' | 'reasonData' | 'commandTally'>): readonly FailureId[] {
-  const seen = commandTally?.unexplained;
-  if (seen?.kind === 'race') return [{ kind: 'violation', claim: 'atomicity', anomaly: seen.anomaly }];
-  if (seen !== undefined) return [toObservation(seen.kind, 'sessions' in seen ? seen.sessions : undefined)];
+  if (commandTally?.unexplained !== undefined)
+    return distinctSymptoms(commandTally.unexplained.map(identifyUnexplained));
   for (const reason of reasonData) {
     // The system has failed, but only after the simulation had refused a system call.
     if (reason.kind === 'refused-calls') return [toObservation(reason.kind, reason.calls.join(', '))];
@@ -60,5 +63,5 @@ export function listObservations({
       return [toObservation('spin')];
   }
   // A checker or the simulation has run out of its budget, or a control run has failed.
-  return outcome.kind === 'unknown' ? [toObservation('undecided')] : [];
+  return outcome.kind === 'unknown' ? [toObservation('undecided', reasonData[0]?.kind)] : [];
 }

@@ -114,6 +114,16 @@ test('a trial gives up on dumps that stay wrong, but not on a node that is still
   expect(poll([...thirty({ error: 'down', isRefused: true }), whole], options)).toMatchObject({ end: 'agreed' });
 });
 
+test.each([
+  ['data changed (missing object)', 'deadline'],
+  ['data changed (list items)', 'agreed'],
+])('if the search knows %j, the wait for a missing key ends as %s', (name, end) => {
+  const request = { settlesFor: seconds(0.02), within: seconds(600), known: [name] };
+  const lacking = { ...dump, position: undefined };
+  const whole = { ...lacking, objects: { key: { value: '1' } } };
+  expect(poll([...thirty(lacking), whole], { request, ...atPosition(undefined) })).toMatchObject({ end });
+});
+
 test('while one node gives no dump, the others are asked only once a second', () => {
   const attempts = new Attempts();
   attempts.beginOperation();
@@ -140,7 +150,7 @@ test('while one node gives no dump, the others are asked only once a second', ()
   expect(state.asked.filter((node) => node === 'n1')).toHaveLength(3);
 });
 
-test('a run that a second one will confirm gives up on a silent node, but waits for one that refuses', () => {
+test('a trial gives up on a silent node, but waits for one that refuses', () => {
   const request = { settlesFor: seconds(0.02), within: seconds(180), givesUpAfter: seconds(2) };
   const endOf = (isRefused: boolean) => poll([{ error: 'no dump', isRefused }], { request });
   expect([endOf(false), endOf(true)]).toMatchObject([{ end: 'unsettled' }, { end: 'deadline' }]);

@@ -14,6 +14,7 @@ import {
   type DumpRequest,
   type QuietPoint,
   identifyError,
+  nameChange,
   pollTimeout,
   readDump,
 } from '../../core/store-commands.ts';
@@ -148,11 +149,11 @@ export class QuietPointCall {
     const expected = this.#findExpected(now);
     const poll = comparePoll(nodes, this.#answers, maxDifferences);
     const isRepeated = this.#follow(now, poll);
-    const isAgreed = poll.absent.length === 0 && poll.differences.length === 0;
-    const changes = isAgreed && expected !== undefined ? compareDumps(expected, poll.objects, maxDifferences) : [];
-    const isExpected = isAgreed && changes.length === 0;
+    const changes =
+      isAgreed(poll) && expected !== undefined ? compareDumps(expected, poll.objects, maxDifferences) : [];
+    const isExpected = isAgreed(poll) && changes.length === 0;
     const error = { ...this.#findMistake(), ...this.#followInternalError(now) };
-    const end = Object.keys(error).length > 0 ? 'unsettled' : this.#findEnd(now, poll, isExpected, isRepeated);
+    const end = Object.keys(error).length > 0 ? 'unsettled' : this.#findEnd(now, poll, changes, isRepeated);
     this.#options.showDifference?.(end === undefined ? (poll.differences[0] ?? changes[0])?.object : undefined);
     if (end === undefined) {
       const settling = isExpected && this.#isInStep(poll) ? this.#since + request.settlesFor - now : undefined;
@@ -172,7 +173,7 @@ export class QuietPointCall {
       ...changing,
       ...error,
     };
-    if (isAgreed && end !== 'unsettled')
+    if (isAgreed(poll) && end !== 'unsettled')
       this.agreed = {
         objects,
         askedAt: this.#askedAt,
@@ -233,14 +234,24 @@ export class QuietPointCall {
     return poll.isCaughtUp === undefined || this.#caughtUpAt !== undefined;
   }
 
-  #findEnd(now: Instant, poll: Poll, isExpected: boolean, isRepeated: boolean): QuietPoint['end'] | undefined {
-    const { settlesFor, within, givesUpAfter = Infinity } = this.#options.request;
+  #findEnd(
+    now: Instant,
+    poll: Poll,
+    [change]: readonly Difference[],
+    isRepeated: boolean,
+  ): QuietPoint['end'] | undefined {
+    const { request } = this.#options;
+    // The search has already reported a known change. If this one is only late data, any failure that follows from it
+    // is cleared by a control run.
+    const isKnown = change !== undefined && request.known?.includes(nameChange(change)) === true;
+    const { settlesFor, within, givesUpAfter = isKnown ? confirmationTime : Infinity } = request;
+    const isExpected = isAgreed(poll) && change === undefined;
     const stableFor = now - this.#since;
     const hasSettled = isRepeated && stableFor >= settlesFor;
     if (isExpected && hasSettled && this.#isInStep(poll)) return 'agreed';
     const hasGivenUp = hasSettled && stableFor >= givesUpAfter && poll.absent.length === 0 && poll.isCaughtUp !== false;
-    // Stop early if a node does not answer at all, because a hung node may keep a core busy. With `givesUpAfter`, a
-    // second run confirms any failure, and that run can wait longer.
+    // In a trial of shrinking, stop early if a node does not answer at all, because a hung node may keep a core busy.
+    // The final run of the shrunk script waits longer.
     const isSilent = givesUpAfter < Infinity && stableFor >= pollTimeout && poll.absent.some((one) => !one.isRefused);
     if (isSilent) return 'unsettled';
     const isLate = hasGivenUp || now - this.#startedAt >= within + settlesFor;
@@ -300,6 +311,8 @@ export class QuietPointCall {
     effects.complete({ type: 'ok', value });
   }
 }
+
+const isAgreed = ({ absent, differences }: Poll): boolean => absent.length + differences.length === 0;
 
 function readAnswer(input: Extract<ClientInput, { readonly attempt: Attempt }>): Answer {
   if (input.kind === 'undeliverable') return { error: input.why, isRefused: input.when === 'before' };

@@ -22,6 +22,7 @@ import type { CheckedBoot, CheckedRecord } from './checked-boot.ts';
 import type { BootCase } from '../network/boot-cases.ts';
 import type { FirstBoot } from './first-boot.ts';
 import { divideCases } from './work.ts';
+import { hasSeen } from '../../../run/judge/evidence.ts';
 
 export type BootStageEvent =
   /**
@@ -60,7 +61,7 @@ const maxFinishingMs = 60_000;
 export class BootStage {
   /** The cases that have a result. A case has none if the sweep has ended early. */
   readonly results: Map<BootCase, BootCaseResult> = new Map();
-  /** The failed runs that could not be blamed on a single fault, keyed by `identifyFinding`. */
+  /** The runs whose failure or unexplained observation no single fault explains, keyed by `identifyFinding`. */
   readonly failedBoots: Map<string, BootCaseResult> = new Map();
   readonly #options: BootStageOptions;
   readonly #threads: BootThreads;
@@ -190,6 +191,13 @@ export class BootStage {
       await (suspects.length > 0 || cases.length === 1 ? this.#start(cases)() : this.#bisect(boot));
     const harmful = suspects.filter((one) => one.violation !== undefined || !one.hasSettled);
     if (isFailing(boot.run.report.outcome)) await this.#explainFailure(boot, harmful);
+    else if (hasSeen(seedResult(boot.run, [])) && !boot.records.some((record) => this.#hasSeen(record.case)))
+      this.#recordFailedBoot(boot);
+  }
+
+  #hasSeen(one: BootCase): boolean {
+    const run = this.results.get(one)?.run;
+    return run !== undefined && hasSeen(run);
   }
 
   /**
@@ -199,10 +207,7 @@ export class BootStage {
   async #bisect(boot: CheckedBoot): Promise<void> {
     const cases = boot.records.map((record) => record.case);
     if (this.#halvings-- > 0) return await this.#start(cases, 2)();
-    const verdict = {
-      kind: isFailing(boot.run.report.outcome) ? 'inconclusive' : boot.run.report.outcome.kind,
-    } as const;
-    const undecided = { ...verdict, reasons: [notCleared], cause: undefined, undecidable: [] };
+    const undecided = { ...passed, kind: 'inconclusive', reasons: [notCleared], undecidable: [] } as const;
     for (const record of boot.records) this.#record(record.case, boot, record, undecided);
   }
 
@@ -283,7 +288,7 @@ export class BootStage {
   }
 
   /**
-   * Records a failed run that cannot be blamed on a single fault. If several runs fail in the same way, only the first
+   * Records a run that has not passed, if no single fault explains that. If several runs end alike, only the first
    * one recorded is kept. During a bisection that is the run with the fewest faults, because the halves of a run are
    * recorded before the run itself.
    */
@@ -294,11 +299,11 @@ export class BootStage {
     const fault =
       count === 0
         ? 'a boot failed before its first case'
-        : `a boot with ${pluralize(count, 'case')} failed, and no single case was found to cause that`;
+        : `a boot with ${pluralize(count, 'case')} ${isFailing(run) ? 'failed' : 'did not pass'}, and no single case was found to cause that`;
     const result = withLikeness({ ...toCaseResult(one, run), fault }, this.#options.setup.comparison);
     if (this.failedBoots.has(identifyFinding(result))) return;
     this.failedBoots.set(identifyFinding(result), { one, result, run, request: boot.request });
-    this.#options.observer.emit({ type: 'case-confirmed', result });
+    if (isFinding(result)) this.#options.observer.emit({ type: 'case-confirmed', result });
   }
 
   #recordOwnRun(one: BootCase, boot: CheckedBoot): BootCaseResult {
@@ -328,7 +333,7 @@ const isGateway = ({ problem }: BootCase): boolean => problem.effect === 'gatewa
 
 const orderOf = ({ order = 0 }: BootCase): number => order;
 
-const passed = { kind: 'valid', reasons: [], cause: undefined, findings: [] } as const;
+const passed = { kind: 'valid', reasons: [], cause: undefined, findings: [], symptoms: undefined } as const;
 
 const notReached = 'A further boot did not send this message.';
 const notCleared = 'The boot of this case did not pass, and the search for the cause has reached its limit.';

@@ -46,7 +46,7 @@ export class MainPhase extends RunPhase {
     if (length === 0 || length > timeLimit) run.deadline = plus(run.enteredAt, length);
     run.isViolated = !run.interrupted && watches.violations.isViolated(world.now());
     if (run.interrupted || run.isViolated || this.#isStalled || this.#isCut()) return this.go.next();
-    if (!run.isLate || run.player !== null) return;
+    if (!run.isLate || run.player !== null || run.suspicion?.isOpen === true) return;
     if (!this.#extension.continues(world.now(), run.journal.events, watches.timing)) this.go.next();
   }
 
