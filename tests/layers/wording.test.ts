@@ -16,7 +16,7 @@ const exceptions: { readonly [path: string]: string } = {
 
 /** The files that may apply a pattern to a field such as `title`, but may not match a phrase, each with its reason. */
 const fieldExceptions: { readonly [path: string]: string } = {
-  'src/environments/simulation/watchdog-thread.ts': 'reads the title that Node.js gives a worker',
+  'src/environments/os/inspect-thread.ts': 'reads the title that Node.js gives a worker',
   'src/environments/supervisor/limitations.ts': 'splits a reason after its first sentence',
   'src/run/explain/incidents/circumstances.ts': 'lowercases the first word of a sentence unless it may be a name',
 };

@@ -49,7 +49,7 @@ it('a failure that only real nodes show fails at first sight, and a replay repea
 });
 
 it('a simulation of the same seed ends the wait for data that stays lost', async () => {
-  using project = copyLists(recover, '');
+  using project = copyLists(recover, 'if (isPrimary) {}');
   replaceText(project, 'lists.mjs', 'convergesWithin: 20', 'convergesWithin: 900');
   const { code, out } = await explore(project, '--nemesis stop --seeds 1 --set burst=20');
   expect([code, out]).toEqual([1, expect.stringContaining('data changed')]);
