@@ -8,7 +8,8 @@ const knossos = fileURLToPath(new URL('./knossos-ts/src/index.ts', import.meta.u
  * Options for tests that keep no state between files. Each worker loads the modules once rather than once per file,
  * which would take longer than most of these tests. Stubbed environment variables are restored after each test.
  */
-const shared = { isolate: false, unstubEnvs: true, maxWorkers: '100%' };
+const stateless = { isolate: false, unstubEnvs: true };
+const shared = { ...stateless, maxWorkers: '100%' };
 /** Options for tests that need the whole machine. They run last, one file at a time. */
 const alone = { fileParallelism: false, sequence: { groupOrder: 2 } };
 
@@ -35,6 +36,8 @@ export default defineConfig(({ mode }) => {
   // The fast tests use all cores. The slow tests keep vitest's default of leaving one core free, which the clusters and
   // threads that they start need.
   const programs = { sequence: { groupOrder: 1 }, ...(slow ? {} : { maxWorkers: '100%' }) };
+  // The extended files are so long that a process for each costs little.
+  const endToEnd = { setupFiles, ...(mode !== 'extended' && stateless) };
   const project = (
     name: string,
     folders: string,
@@ -49,9 +52,18 @@ export default defineConfig(({ mode }) => {
       testTimeout: 900_000,
       hookTimeout: 300_000,
       expect: { poll: { timeout: 120_000, interval: 10 } },
-      // Make the programs that tests start print the same output in CI as locally, and keep them from contacting an
-      // image registry unless HARNESS_PULL allows it.
-      env: { SAMPLES: samples, CI: '', GITHUB_ACTIONS: '', HARNESS_PULL: pull },
+      env: {
+        SAMPLES: samples,
+        // Make the programs that tests start print the same output in CI as locally.
+        CI: '',
+        GITHUB_ACTIONS: '',
+        // Keep them from contacting an image registry unless HARNESS_PULL allows it.
+        HARNESS_PULL: pull,
+        // Drawing the plots takes longer than most simulated runs. A test that wants them stubs this variable.
+        HARNESS_PLOTS: mode === 'extended' ? '' : 'never',
+        // A top-level bash whose input is a socket, as Node's pipes are, would run the user's ~/.bashrc.
+        SHLVL: '1',
+      },
       // Let Node load the compiled program directly, which is faster than loading it through vitest.
       server: { deps: { external: [/\/dist\/program\//] } },
       ...more,
@@ -70,9 +82,9 @@ export default defineConfig(({ mode }) => {
         project('whole', 'tests', {
           exclude: ['tests/{docker,browser}/**'],
           ...programs,
-          ...(slow ? { setupFiles } : shared),
+          ...(slow ? endToEnd : shared),
         }),
-        project('pages', 'tests/browser', { ...programs, setupFiles }),
+        project('pages', 'tests/browser', { ...programs, ...endToEnd }),
         project('docker', 'tests/docker', { ...alone, setupFiles }),
       ],
     },

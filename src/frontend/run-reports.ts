@@ -81,5 +81,8 @@ function noteWarnings({ note }: Terminal, { warnings }: FinishedRun): void {
   for (const warning of warnings) note(`Warning: ${warning}`);
 }
 
-const without = (all: readonly Reporter[], names: readonly string[]): readonly Reporter[] =>
-  all.filter(({ name }) => !names.includes(name));
+/** Also omits the plots if HARNESS_PLOTS is `never`. The project's tests set that, because they save hundreds of runs. */
+function without(all: readonly Reporter[], names: readonly string[]): readonly Reporter[] {
+  const omitted = process.env['HARNESS_PLOTS'] === 'never' ? [...names, 'plots'] : names;
+  return all.filter(({ name }) => !omitted.includes(name));
+}

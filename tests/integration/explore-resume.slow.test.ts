@@ -5,7 +5,8 @@ import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { TempProject, program } from './temp-project.ts';
 
-const search = 'explore --system raft --nemesis partition --time-limit 5 --seed 1 --jobs 1 --no-shrink --json';
+const search =
+  'explore --system raft --nemesis partition --node-count 3 --time-limit 5 --seed 1 --jobs 1 --no-shrink --json';
 const words = (flags: string): readonly string[] => `${search} ${flags}`.split(' ');
 const checkpoint = 'store/checkpoints/shard-1-of-1.v8';
 
@@ -16,15 +17,15 @@ const withoutTimes = (json: string): unknown =>
 it('a killed shard continues, and ends with the result of an uninterrupted one', async () => {
   using project = new TempProject();
   using whole = new TempProject();
-  const flags = '--bug stale-read --seeds 10 --keep-going --shard 1/1';
+  const flags = '--bug stale-read --seeds 6 --keep-going --shard 1/1';
   const killed = execa(process.execPath, [program, ...words(flags)], { cwd: project.folder, reject: false });
   await expect.poll(() => existsSync(project.path(checkpoint)), { interval: 5, timeout: 120_000 }).toBe(true);
   killed.kill('SIGKILL');
   await killed;
 
-  const resumed = await project.harness(...words(`${flags} --resume`));
+  const resumed = await project.inProcess(...words(`${flags} --resume`));
 
-  const expected = await whole.harness(...words(flags));
+  const expected = await whole.inProcess(...words(flags));
   expect(resumed).toMatchObject({ code: 1, err: expect.stringMatching(/^Resuming after \d+ seeds?,/m) as string });
   expect(withoutTimes(resumed.out)).toEqual(withoutTimes(expected.out));
 });

@@ -120,7 +120,7 @@ describe('a run on local processes', () => {
     await expect.poll(() => history().split('\n').length).toBeGreaterThan(100);
     running.kill('SIGKILL');
     await running;
-    const { code, out } = await project.harness('check', 'killed/latest');
+    const { code, out } = await project.inProcess('check', 'killed/latest');
     expect(out).toContain('The run was cut short: its history has no end mark. Run it again.');
     expect(out).toMatch(/models {6}✓ linearizable/);
     expect(code).toBe(2);

@@ -41,7 +41,7 @@ describe('a matrix', () => {
     const [red] = record.rows;
     // The progress log, the table and the record contain the same sentence, and the printed command reproduces it.
     expect(out.replaceAll(/\n +/g, ' ').split(red?.sentence ?? 'nothing')).toHaveLength(3);
-    const again = await project.harness(...(red?.repeat ?? '').split(' ').slice(1), '--store', 'again');
+    const again = await project.inProcess(...(red?.repeat ?? '').split(' ').slice(1), '--store', 'again');
     expect(again.out).toContain(red?.sentence?.replace(/^While .*?, process /, 'Process '));
     expect(again.code).toBe(1);
   });
@@ -87,7 +87,7 @@ describe('a matrix', () => {
       file,
       `export default { nemeses: [${nemesis}], matrix: { systems: ['raft'], nemeses: ['nap'], env: 'sim', seeds: 2 } };`,
     );
-    const { code, out } = await own.harness('matrix', '--seed', '1');
+    const { code, out } = await own.harness('matrix', '--seed', '1', '--time-limit', '10');
     expect(out).toMatch(/^✓ raft × nap /m);
     expect(code).toBe(0);
     writeFileSync(file, 'export default { matrix: { system: "raft" } };');

@@ -34,7 +34,7 @@ it.each([
   ['restless', 'polls'],
 ])('a dump that is %s is blamed on the definition', async (dump, text) => {
   using project = new ApiProject(serviceFiles);
-  const { code, out, err } = await project.harness(
+  const { code, out, err } = await project.inProcess(
     'test',
     '--system',
     service,
@@ -50,7 +50,7 @@ it('a matrix runs the workload', async () => {
   using project = new TempProject();
   const flags =
     '--workload commands --nemesis stop --env sim --seed 1 --seeds 1 --no-shrink --set mistake=wrong-count,rounds=1,burst=40';
-  const { code, out } = await project.harness('matrix', '--system', lists, ...flags.split(' '));
+  const { code, out } = await project.inProcess('matrix', '--system', lists, ...flags.split(' '));
   expect([code, out]).toEqual([1, expect.stringMatching(/✗.*× stop.*data integrity violated/)]);
 });
 
@@ -61,6 +61,8 @@ it('the API runs the workload', async () => {
     workload: 'commands',
     env: 'sim',
     seed: 1,
+    nodeCount: 1,
+    nemesis: ['none'],
     set: { mistake: 'wrong-count', rounds: 1, burst: 40 },
   };
   const result = await project.evaluate(`return await test(${JSON.stringify(options)});`);
@@ -87,14 +89,16 @@ it('a description of the commands that cannot be read is the reason for an incon
         command: ({ client }) => ['redis-server', '--protected-mode', 'no', '--port', client.split(':')[1]],
       });`,
   });
-  const { code, out } = await project.harness(...'test --system ./store.mjs --workload commands --env sim'.split(' '));
+  const { code, out } = await project.inProcess(
+    ...'test --system ./store.mjs --workload commands --env sim'.split(' '),
+  );
   expect([code, out]).toEqual([2, expect.stringMatching(/which commands it has.*Cannot read the option commandDocs/s)]);
 });
 
 it('a search whose seeds accept too few commands says so, and does not blame the checker', async () => {
   using project = new ApiProject(serviceFiles);
   const flags = '--workload commands --seeds 2 --seed 1 --set rounds=1,burst=2,deadline=1,avoid=push';
-  const { code, out } = await project.harness('explore', '--system', service, ...flags.split(' '));
+  const { code, out } = await project.inProcess('explore', '--system', service, ...flags.split(' '));
   expect([code, out]).toEqual([2, expect.stringContaining('the store accepted only 0 commands')]);
   expect(out).not.toContain('No checker');
 });
@@ -103,8 +107,8 @@ it('a failure on local processes recurs in a replay, and is shrunk to a script f
   using project = new TempProject();
   const flags = '--env local --node-count 1 --seed 1 --nemesis none --set mistake=wrong-count,rounds=1,burst=40';
   expect((await testCommands(project, lists, flags)).anomaly).toBe('failed integrity check');
-  expect((await project.harness('replay', 'store/latest')).out).toContain('The failure recurred in 1 of 1 run.');
-  const { out, err } = await project.harness('shrink', 'store/latest');
+  expect((await project.inProcess('replay', 'store/latest')).out).toContain('The failure recurred in 1 of 1 run.');
+  const { out, err } = await project.inProcess('shrink', 'store/latest');
   expect(err).not.toContain('cannot run');
   expect(readFileSync(project.path('store/latest/script.json'), 'utf8')).toContain('"environment": "sim"');
   expect(out).toMatch(/commands +push [^\n]+\n +drop /);

@@ -18,7 +18,7 @@ it('the correct store passes on local processes, and the pass says what it compa
 
 it('a cluster that is already running is refused', async () => {
   using project = new TempProject();
-  const { code, err } = await project.harness('test', '--system', lists, '--nodes', await startIdleServer());
+  const { code, err } = await project.inProcess('test', '--system', lists, '--nodes', await startIdleServer());
   expect([code, err]).toEqual([254, expect.stringContaining('only on nodes that harness has created')]);
 });
 

@@ -8,7 +8,7 @@ const example = (path: string): string => fileURLToPath(new URL(`../../examples/
 const balances = example('races/balances.mjs');
 
 const race = (project: ApiProject, system: string, flags = '') =>
-  project.harness('test', '--system', system, ...`--workload races --env local --seed 1 ${flags}`.trim().split(' '));
+  project.inProcess('test', '--system', system, ...`--workload races --env local --seed 1 ${flags}`.trim().split(' '));
 
 /** Returns a copy of the example, with `text` replaced in its definition. */
 const copyBalances = (text: string | RegExp, replacement: string) =>
@@ -26,7 +26,7 @@ it('a lost update is shrunk and reported, and check finds it without the store',
     exitCode: 1,
     commands: expect.arrayContaining([expect.stringMatching(/^In the order B, A/)]),
   });
-  expect(await project.harness('check', 'store/latest', '--claim', 'read-committed')).toMatchObject({ code: 254 });
+  expect(await project.inProcess('check', 'store/latest', '--claim', 'read-committed')).toMatchObject({ code: 254 });
 });
 
 it('the correct store passes', async () => {

@@ -1,4 +1,7 @@
-/** Searches the results folder and the console output for the values of secret options. */
+/**
+ * Searches the results folder and the console output for the values of secret options. Each command has its own process,
+ * because a process never forgets a secret, and would mask it in the runs of later tests.
+ */
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -60,8 +63,8 @@ it('no file and no output has a secret, and the repeat command names its variabl
   const project = createProject();
   vi.stubEnv('HARNESS_PIN', pin);
   const reporters = ['--reporter', 'junit=store/junit.xml', '--verbose'];
-  const run = await project.inProcess('test', ...(await listFlags()), ...reporters, '--set', `password=${password}`);
-  const failed = await project.inProcess(
+  const run = await project.harness('test', ...(await listFlags()), ...reporters, '--set', `password=${password}`);
+  const failed = await project.harness(
     'test',
     ...(await listFlags()),
     '--store',
@@ -69,7 +72,7 @@ it('no file and no output has a secret, and the repeat command names its variabl
     '--set',
     'pin=wrong-pin',
   );
-  const checked = await project.inProcess('check', 'latest');
+  const checked = await project.harness('check', 'latest');
   const text = collect(project, run, failed, checked);
 
   expect([run.code, failed.code, checked.code]).toEqual([0, 254, 0]);
@@ -81,7 +84,7 @@ it('no file and no output has a secret, and the repeat command names its variabl
 
 it('a password that is also a name changes only the errors of the client', async () => {
   const project = createProject();
-  const { code } = await project.inProcess('test', ...(await listFlags()), '--set', 'password=read');
+  const { code } = await project.harness('test', ...(await listFlags()), '--set', 'password=read');
   const history = readFileSync(project.path('store/latest/history.jsonl'), 'utf8');
 
   expect(code).toBe(0);

@@ -1,6 +1,6 @@
 /** End-to-end tests in simulation, from arguments to exit code. simulated.extended.test.ts has more. */
 import { readFileSync, readdirSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { TempProject } from './temp-project.ts';
 
 let project: TempProject;
@@ -8,6 +8,7 @@ beforeAll(() => {
   project = new TempProject();
 });
 afterAll(() => project[Symbol.dispose]());
+beforeEach(() => void vi.stubEnv('HARNESS_PLOTS', ''));
 
 const simulated = (...more: readonly string[]) =>
   project.inProcess('test', '--system', 'raft', '--env', 'sim', ...more);

@@ -92,7 +92,7 @@ const isExpected = (problem: string): boolean =>
 describe.each(Object.entries(archives))('%s', (archive, { records = {}, commands = {}, scripts = [], failures }) => {
   describe('unpacked', needs(whyNoServers), () => {
     let project: StoredProject;
-    const harness = (line: string) => project.harness(...line.split(' '));
+    const harness = (line: string) => project.inProcess(...line.split(' '));
     beforeAll(() => {
       project = new StoredProject(archive);
       project.compile();

@@ -4,7 +4,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { execa } from 'execa';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { sampleSize } from '../../../knossos-ts/src/testing/sample-size.ts';
 import { needs } from '../../../src/environments/testing/needs.ts';
 import { noChoices } from '../../../src/frontend/options/flag.ts';
@@ -32,10 +32,15 @@ const listFolders = (parent: string): readonly string[] =>
     (entry) => (entry.isDirectory() ? `${parent}/${entry.name}` : []),
   );
 
-beforeAll(async () => {
+beforeEach(() => {
+  vi.stubEnv('HARNESS_PLOTS', '');
   // Keep the annotations and the summary of `--reporter github` out of the CI job that runs this test.
-  vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   vi.stubEnv('GITHUB_STEP_SUMMARY', project.path('summary.md'));
+  const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  return () => write.mockRestore();
+});
+
+beforeAll(async () => {
   mkdirSync(project.path('known'));
   writeFileSync(project.path('empty.config.mjs'), 'export default {};\n');
   const flags = '--system raft --env sim --node-count 3 --nemesis partition,kill --nemesis-interval 1 --time-limit 3';
