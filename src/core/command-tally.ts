@@ -77,8 +77,11 @@ export interface CommandTally {
 }
 
 export type Unexplained =
-  /** A result that no serial order gives has recurred too rarely. `anomaly` is the name that the violation would have. */
-  | { readonly kind: 'race'; readonly anomaly: string }
+  /**
+   * A result that no serial order gives has recurred too rarely. `anomaly` is the name that the violation would have. It is
+   * missing if the result never recurred.
+   */
+  | { readonly kind: 'race'; readonly anomaly?: string }
   /** A race had a refusal or an error that no serial order gives. `sessions` names the kinds of its commands. */
   | { readonly kind: 'race-refusal'; readonly sessions: string }
   /** A node has answered no request for its dump, although neither a fault nor a slow command explains that. */

@@ -160,6 +160,13 @@ test.each([
   });
 });
 
+test.each([
+  [0, { kind: 'race' }],
+  [2, { kind: 'race', anomaly: 'no serial order (add | add)' }],
+])('a race that recurs %i times is identified as %j', (hits, identity) => {
+  expect(judge([...passing, call('search', 1), call('confirm', hits)]).tally).toHaveProperty('unexplained', [identity]);
+});
+
 test('a refusal does not hide a rare race', () => {
   const refused = ['search', 'confirm'].map((stage) => withReply(stage, { refused: 'not found' }));
   expect(judge([...passing, ...refused, call('search', 1), call('confirm', 0)])).toMatchObject({

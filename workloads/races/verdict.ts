@@ -136,7 +136,8 @@ function nameAnomaly(syntax: RaceSyntax, { race, stage, unexplained }: Judged): 
 const toObserved = (syntax: RaceSyntax, suspect: Judged, rest: string): Observed => ({
   reason: `no serial order explains a result of “${shorten(formatRace(syntax, suspect.race))}”${rest}`,
   name: nameAnomaly(syntax, suspect),
-  unexplained: { kind: 'race', anomaly: nameAnomaly(syntax, suspect) },
+  // A race that never recurred could not be shrunk, so most of its commands are bystanders, and do not identify the bug.
+  unexplained: { kind: 'race', ...(suspect.stage !== 'search' && { anomaly: nameAnomaly(syntax, suspect) }) },
 });
 
 function toRefused(syntax: RaceSyntax, race: Race, reason: string): Observed {
@@ -181,9 +182,9 @@ function findUnconfirmed(syntax: RaceSyntax, calls: readonly Judged[]): Observed
   if (suspect === undefined || (last.stage === 'confirm' && last.record.variation !== undefined)) return undefined;
   if (last.stage !== 'confirm') return toObserved(syntax, suspect, ', but the run ended before that was confirmed');
   const why = last.record.isCutShort === true ? 'before the time was up' : 'so it may be chance';
-  const rate = `${formatCount(last.hits)} of ${pluralize(last.record.runs, 'run')}`;
+  const rate = last.hits === 0 ? 'did not recur in' : `recurred in only ${formatCount(last.hits)} of`;
   const advice = 'If the store works in the background, raise --set settle';
-  return toObserved(syntax, suspect, `, but it recurred in only ${rate}, ${why}. ${advice}`);
+  return toObserved(syntax, suspect, `, but it ${rate} ${pluralize(last.record.runs, 'run')}, ${why}. ${advice}`);
 }
 
 function toRareFault(syntax: RaceSyntax, rare: FaultyRace): Observed {

@@ -74,7 +74,7 @@ export async function keepCommand(flags: FlagValues, terminal: Terminal): Promis
       field(
         'script',
         scriptPathOf(entry) ??
-          'none, so the entry is not replayable. Only a simulated run that has failed and was shrunk has one.',
+          'none, so the entry is not replayable. A script needs a failure that recurs when it is shrunk.',
       ),
       ...(measured === undefined ? [] : [field('scenarios', describeRecipe(measured.recipe))]),
       ...advice,

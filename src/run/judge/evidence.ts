@@ -44,8 +44,9 @@ export const toObservation = (finding: string, message?: string): FailureId => (
 
 /** A race that recurs too rarely gets the identity that it would have if it were confirmed. One known failure covers both. */
 function identifyUnexplained(seen: Unexplained): FailureId {
-  if (seen.kind === 'race') return { kind: 'violation', claim: 'atomicity', anomaly: seen.anomaly };
-  return toObservation(seen.kind, 'sessions' in seen ? seen.sessions : undefined);
+  if (seen.kind !== 'race') return toObservation(seen.kind, 'sessions' in seen ? seen.sessions : undefined);
+  const { anomaly } = seen;
+  return anomaly === undefined ? toObservation('rare-race') : { kind: 'violation', claim: 'atomicity', anomaly };
 }
 
 /** Lists the unexplained observations of a run that has neither passed nor failed. */

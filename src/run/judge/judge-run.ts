@@ -126,6 +126,7 @@ export async function judgeRun(
     ending,
     replicas,
     figures,
+    hasUnexplained: figures.commandTally?.unexplained !== undefined,
     setAside: { ...setAside, evidence: { ...setAside.evidence, ...clock.evidence } },
   };
 }

@@ -62,6 +62,8 @@ export interface OutcomeInput {
   readonly isScript?: boolean;
   /** Whether any operation succeeded. If not, no claim was checked, and the coverage items give the reason. */
   readonly hasResults?: boolean;
+  /** Whether the workload has an unexplained observation, such as a race that recurs too rarely. */
+  readonly hasUnexplained?: boolean;
   /** The number of operations that a node program received. Set only if the program completed none of them. */
   readonly unserved?: number | undefined;
   /**
@@ -241,6 +243,8 @@ function judgeCoverage(
     return inconclusive(`${refusedToStart.join(', ')} refused to start again.`, [...notes, ...effects]);
   }
   if (gaps.length === 0) return passedOutcome(input, judged, notes);
+  if (input.hasUnexplained === true)
+    return inconclusive('this run showed something that may be a failure.', [...gaps, ...notes]);
   const unserved = describeUnserved(input);
   const { unserving = null } = input;
   if (unserved === null && unserving !== null)
