@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { crashed } from '../../reports/testing/incident-runs.ts';
 import { violated } from '../../reports/testing/runs.ts';
 import type { RunReport } from '../report/run-report.ts';
-import { seedResult } from './seed-result.ts';
+import { isConclusive, mayHang, seedResult } from './seed-result.ts';
+import { fakeSeedResult } from './testing/seed-results.ts';
 
 const keptReasons = (run: RunReport, reasons: readonly string[]): readonly string[] => {
   const report = { ...run, outcome: { ...run.outcome, reasons } };
@@ -18,4 +19,19 @@ test('coverage notes are not listed as reasons for a failure', () => {
   expect(keptReasons(run, [...found, note])).toEqual(found);
   const undecided = { ...run.outcome, kind: 'inconclusive', exitCode: 2 } as const;
   expect(keptReasons({ ...run, outcome: undecided, findings: [] }, [note])).toEqual([note]);
+});
+
+test('a crash after a slow command is a failure, and needs no check for a hang', () => {
+  const slow = fakeSeedResult(1, { commandTally: { unanswered: { growsWithData: true } } as never });
+  expect([mayHang(slow), mayHang({ ...slow, findings: ['exit'] })]).toEqual([true, false]);
+});
+
+test('an undecided claim counts toward a passing search, unless the seed had too few commands', () => {
+  const { run } = violated();
+  const outcome = { ...run.outcome, kind: 'inconclusive', exitCode: 2 } as const;
+  const models = run.models.map((model) => ({ ...model, valid: 'unknown' as const }));
+  const report = { ...run, outcome, models, symptoms: undefined, coverage: [] };
+  const counts = (more: object) =>
+    isConclusive(seedResult({ report: { ...report, ...more }, inputs: null, history: [] }, []));
+  expect([counts({}), counts({ commandTally: {} })]).toEqual([true, false]);
 });

@@ -10,7 +10,7 @@ describe('in simulation', needs(whyNoServers), () => {
     using project = assertingProject();
     const { name, outcome, symptoms } = await expectSurvivingFailure(project, '--env sim --nemesis power:all');
     expect(outcome.headline).toBe(`Asserting failed its assertion "${sortedId}".`);
-    expect(symptoms).toEqual([{ kind: 'finding', finding: 'assertion', message: sortedId }]);
+    expect(symptoms).toEqual([{ kind: 'finding', finding: 'assertion', message: sortedId, error: sortedId }]);
     const page = readFileSync(project.path('store', name, 'index.html'), 'utf8');
     expect(page).toContain('failed an assertion');
     expect(page).toContain('the &lt;b&gt;log&lt;/b&gt; is sorted');

@@ -156,8 +156,8 @@ it.each([
   ['failures/stale-read.json', 'schema', 'replay failures'],
 ])('%s is refused if it has a newer format', async (file, field, command) => {
   using project = new StoredProject('format-2/each-kind');
-  writeFileSync(project.path(file), JSON.stringify({ ...project.readJson(file), [field]: 3 }));
+  writeFileSync(project.path(file), JSON.stringify({ ...project.readJson(file), [field]: 4 }));
   const { code, err } = await project.inProcess(...command.split(' '));
   expect(code).toBe(254);
-  expect(err.replaceAll(/\s+/g, ' ')).toContain('has format 3, but this version of harness reads formats up to 2.');
+  expect(err.replaceAll(/\s+/g, ' ')).toContain('has format 4, but this version of harness reads formats up to 3.');
 });
