@@ -29,6 +29,15 @@ it('a lost update is shrunk and reported, and check finds it without the store',
   expect(await project.inProcess('check', 'store/latest', '--claim', 'read-committed')).toMatchObject({ code: 254 });
 });
 
+it('seeds that fail at the same time on isolated processes do not overwrite the saved run', async () => {
+  using project = new ApiProject();
+  const flags = '--workload races --nemesis none --seed 1 --seeds 3 --keep-going --no-shrink --set mistake=lost-update';
+  const { code, out } = await project.inProcess('explore', '--system', balances, ...flags.split(' '));
+  expect([code, out]).toEqual([1, expect.stringContaining('3 violated')]);
+  const saved = await project.inProcess('check', 'store/latest', '--json');
+  expect([saved.code, JSON.parse(saved.out).plan.environment]).toEqual([1, 'local']);
+});
+
 it('the correct store passes', async () => {
   using project = new ApiProject();
   const { code, out } = await race(project, balances, '--set rounds=1,races=25');

@@ -12,7 +12,7 @@ const example = (path: string): string => fileURLToPath(new URL(`../../examples/
 const harness = (project: ApiProject, command: string, system: string, flags: string, ...more: string[]) =>
   project.harness(command, '--system', system, ...`--workload races --seed 1 ${flags}`.split(' '), ...more);
 
-it('a search finds a lost update, and its shrunk run repeats in simulation', async () => {
+it('a search finds a lost update, and its race repeats where it was found', async () => {
   using project = new ApiProject();
   const { code, out } = await harness(
     project,
@@ -21,15 +21,8 @@ it('a search finds a lost update, and its shrunk run repeats in simulation', asy
     '--seeds 1 --set mistake=lost-update',
   );
   expect([code, out]).toEqual([1, expect.stringMatching(/no serial order \(deposit[^]*In the order/)]);
-  expect(JSON.parse(readFileSync(project.path('store/latest/test.json'), 'utf8')).plan.environment).toBe('sim');
+  expect(JSON.parse(readFileSync(project.path('store/latest/test.json'), 'utf8')).plan.environment).toBe('local');
   expect(await project.harness('replay', 'store/latest')).toMatchObject({ code: 1 });
-});
-
-it('seeds that fail at the same time each keep their own run', async () => {
-  using project = new ApiProject();
-  const flags = '--seeds 6 --keep-going --no-shrink --set mistake=lost-update';
-  const { code, out, err } = await harness(project, 'explore', example('races/balances.mjs'), flags);
-  expect([code, out + err]).toEqual([1, expect.not.stringContaining('different trace')]);
 });
 
 it.each([

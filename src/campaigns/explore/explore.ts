@@ -16,8 +16,8 @@ import { maxKeptRuns } from '../seeds/first-runs.ts';
 import { selectExamples } from '../seeds/failure-groups.ts';
 import { type Seeds, isFutile, isOnlyExit, pastExits } from '../seeds/run-seeds.ts';
 import { SeedPool } from '../seeds/seed-pool.ts';
-import { type SeedResult, isFailing, isInterrupted, isNewFailure, isStopped } from '../seed-result.ts';
-import { type SeedTotals, mergeTotals, toTotals } from '../seeds/seed-totals.ts';
+import { type SeedResult, isFailing, isNewFailure, isStopped } from '../seed-result.ts';
+import type { SeedTotals } from '../seeds/seed-totals.ts';
 import { type ShrunkFailure, shrinkFailure } from '../shrink/shrink-failure.ts';
 import type { DeterminismCheck } from '../seeds/determinism.ts';
 import { type CrashCases, isCoveredCase } from './crash-cases.ts';
@@ -37,6 +37,7 @@ import {
 import { judgeFutile, judgeSeeds } from './search-verdict.ts';
 import { Deadline, startClock } from '../time-budget.ts';
 import type { SeedRotation } from './tables/seed-kind.ts';
+import { saveResumable } from './resumable-totals.ts';
 
 export type ExploreEvent =
   | PlanningEvent
@@ -173,7 +174,13 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
   let times = readTimes();
   let { coveredCases } = state.work;
   let stoppedSeeds = 0;
-  const saveProgress = saveTotals(search, (totals) =>
+  const resumed = {
+    first: search.range.first,
+    earlier: state.work.totals,
+    keepGoing: search.options.keepGoing === true,
+    isolates: source.isolates !== undefined,
+  };
+  const saveProgress = saveResumable(resumed, (totals) =>
     checkpoint?.update({ memory: state.memory, work: { totals, coveredCases, ...readTimes() } }),
   );
   const campaign: Campaign<Exploration> = {
@@ -234,33 +241,6 @@ function startDeadline(search: Search, { isOutOfTime }: Seeds): Deadline | undef
   const { options, seeds, state } = search;
   if (options.for === undefined || isOutOfTime?.() === true) return undefined;
   return new Deadline(options.for, findStart(search), () => seeds.finished.seeds + state.work.totals.count > 0);
-}
-
-/**
- * Returns a function that receives the totals after each seed, and passes those that `--resume` can continue from to `save`.
- *
- * Seeds that Ctrl-C has aborted are left out, so that `--resume` runs and judges them. That can leave a gap: seed 5 may be
- * aborted after seed 7 has failed. In simulation, totals with a gap are not saved, because `--resume` repeats seed 7
- * exactly. On isolated processes they are saved, with seed 5 marked as dropped.
- */
-function saveTotals({ options, range, state, seeds }: Search, save: (totals: SeedTotals) => void) {
-  const findNext = ({ count, last, dropped = [] }: SeedTotals): number =>
-    Math.max(count === 0 ? range.first - 1 : last, ...dropped) + 1;
-  const aborted: number[] = [];
-  let next = findNext(state.work.totals);
-  let { totals } = state.work;
-  let hasInterrupted = false;
-  return (all: SeedTotals, result?: SeedResult): void => {
-    hasInterrupted ||= result !== undefined && isInterrupted(result);
-    if (!hasInterrupted) totals = all;
-    else if (result === undefined || isInterrupted(result)) return;
-    else totals = mergeTotals(totals, toTotals(result));
-    for (const end = findNext(totals); next < end; next++) if (next < end - 1) aborted.push(next);
-    const hasEnded = options.keepGoing !== true && totals.failures.length > 0;
-    if (aborted.length === 0) save(totals);
-    else if (seeds.isolates !== undefined)
-      save(hasEnded ? totals : { ...totals, dropped: [...(totals.dropped ?? []), ...aborted] });
-  };
 }
 
 function reportRunning({ running }: SeedPool, source: SeedSource, seeds: Seeds, { emit }: Observer): Disposable {
