@@ -27,10 +27,10 @@ test('a crash after a slow command is a failure, and needs no check for a hang',
 });
 
 test('an undecided claim counts toward a passing search, unless the seed had too few commands', () => {
-  const { run } = violated();
+  const { symptoms: _, ...run } = violated().run;
   const outcome = { ...run.outcome, kind: 'inconclusive', exitCode: 2 } as const;
   const models = run.models.map((model) => ({ ...model, valid: 'unknown' as const }));
-  const report = { ...run, outcome, models, symptoms: undefined, coverage: [] };
+  const report = { ...run, outcome, models, coverage: [] };
   const counts = (more: object) =>
     isConclusive(seedResult({ report: { ...report, ...more }, inputs: null, history: [] }, []));
   expect([counts({}), counts({ commandTally: {} })]).toEqual([true, false]);

@@ -74,6 +74,11 @@ const archives: Record<string, Expected> = {
     scripts: ['runs/raft-register-partition/20270106T061601.742Z/script.json'],
     failures: { 'stale-read': true },
   },
+  'format-3/each-kind': {
+    records: { runs: 1 },
+    commands: { 'merge shard-1 shard-2': 0 },
+    failures: { 'stale-read': true },
+  },
 };
 
 const summarize = ({ outcome, counts, faults, findings }: RunReport) => ({
