@@ -108,7 +108,7 @@ export const isNewFailure = (result: SeedResult): boolean =>
 /** Whether the seed has an unexplained observation, or has failed in a way that matches no known failure. */
 export const isNew = (result: SeedResult): boolean => (isFailing(result) ? isNewFailure(result) : hasSeen(result));
 
-/** What a seed may show, from the least to the most important for the verdict of its command. */
+/** How much a seed's result matters for the exit code. The highest rank wins. */
 export const ranks = { nothing: 0, tolerated: 1, unexplained: 2, knownFailure: 3, newFailure: 4 } as const;
 
 export function rankResult(result: SeedResult): number {
@@ -197,11 +197,14 @@ export const undecidedResult = (seed: number, reason: string): SeedResult => ({
   compared: false,
 });
 
-/** Returns the result of a seed that has no usable run, but has an unexplained observation of the kind `finding`. */
+/**
+ * Returns the result of a seed that has an unexplained observation, but no usable run. `finding` names the observation,
+ * such as `interrupted`.
+ */
 export const unexplainedResult = (seed: number, finding: string, reason: string): SeedResult => ({
   ...undecidedResult(seed, reason),
   symptoms: [toObservation(finding)],
-  // Do not group such seeds, because their observations may differ.
+  // The key includes the seed, so that such results are never grouped. They may have seen different things.
   identity: `${finding} ${seed}`,
 });
 

@@ -52,7 +52,8 @@ test.each([
 
 test('redaction spares the advice if the password is a word of it', async () => {
   const deny = authenticate({
-    find: () => [{ password: 'password' }],
+    // The process keeps this secret for later test files, so it must be a word that their servers do not use.
+    find: () => [{ password: 'right' }],
     fallback: {},
     open: async (login) => await Promise.reject(new Error(`"${login.password}" is wrong`)),
     isDenied: () => true,

@@ -28,7 +28,7 @@ export class EarlySimulation {
     this.#options = options;
   }
 
-  /** Runs a seed on isolated processes. Returns the simulated run instead if its failure matters more. */
+  /** Runs a seed on isolated processes. Returns the simulated run instead if it has the higher rank (see `ranks`). */
   async run(planned: IsolatedRun, run: Run): Promise<PlacedResult & { readonly result: RunResult }> {
     const request = { ...planned.request, isolatedAs: undefined };
     const ended = new AbortController();
@@ -50,7 +50,7 @@ export class EarlySimulation {
     try {
       const result = await run(planned, { signal: ended.signal, onPending });
       const own = { result, request: planned.request };
-      // A result with a script still needs a control run, which may clear it.
+      // A result carries its script only for a control run, which may dismiss it. Until then, it ranks as unexplained.
       const rank = result.script === undefined ? this.#rank(result) : ranks.unexplained;
       return state.failed !== undefined && this.#rank(state.failed.result) > rank ? state.failed : own;
     } catch (error) {

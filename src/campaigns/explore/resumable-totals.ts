@@ -1,11 +1,13 @@
 /**
- * Decides which of a search's totals go into its checkpoint. Seeds that Ctrl-C has aborted are left out, so that `--resume`
- * runs and judges them. That can leave a gap: seed 5 may be aborted after seed 7 has failed. In simulation, totals with a
- * gap are not saved, because `--resume` repeats seed 7 exactly. On isolated processes they are saved, with seed 5 marked as
- * dropped.
+ * Decides which of a search's totals go into its checkpoint. Ctrl-C can leave a gap: it may abort seed 5 after seed 7 has
+ * seen a possible failure, or while seed 7 is still checking one.
+ *
+ * - In simulation, `--resume` repeats seed 7 exactly and judges it, so such totals are not saved.
+ * - On isolated processes, the failure may not recur. The totals are saved with seed 7, and mark seed 5 as dropped, which
+ *   makes `--resume` run it.
  */
 import { type SeedResult, isInterrupted } from '../seed-result.ts';
-import { type SeedTotals, mergeTotals, toTotals } from '../seeds/seed-totals.ts';
+import type { SeedTotals } from '../seeds/seed-totals.ts';
 
 interface Attempt {
   readonly first: number;
@@ -19,18 +21,15 @@ interface Attempt {
 export function saveResumable(
   { first, earlier, keepGoing, isolates }: Attempt,
   save: (totals: SeedTotals) => void,
-): (all: SeedTotals, result?: SeedResult) => void {
+): (totals: SeedTotals, result?: SeedResult) => void {
   const findNext = ({ count, last, dropped = [] }: SeedTotals): number =>
     Math.max(count === 0 ? first - 1 : last, ...dropped) + 1;
   const aborted: number[] = [];
   let next = findNext(earlier);
-  let totals = earlier;
-  let hasInterrupted = false;
-  return (all, result) => {
-    hasInterrupted ||= result !== undefined && isInterrupted(result);
-    if (!hasInterrupted) totals = all;
-    else if (result === undefined || isInterrupted(result)) return;
-    else totals = mergeTotals(totals, toTotals(result));
+  let isOver = false;
+  return (totals, result) => {
+    isOver ||= !isolates && result !== undefined && isInterrupted(result);
+    if (isOver) return;
     for (const end = findNext(totals); next < end; next++) if (next < end - 1) aborted.push(next);
     const hasEnded = !keepGoing && totals.failures.length > 0;
     if (aborted.length === 0) save(totals);

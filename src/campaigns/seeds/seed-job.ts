@@ -30,7 +30,7 @@ export interface PlannedRun {
   readonly reportsHang?: boolean;
   /** Whether the run may be aborted once the search has run too far past `--for` (see `Deadline`). */
   readonly mayDrop?: boolean;
-  /** Set for a simulation that runs beside the seed's isolated run. It does not count toward the limit on clusters. */
+  /** Set for a simulation that runs beside the seed's isolated run. It counts neither as a cluster nor as a running seed. */
   readonly isBeside?: true;
 }
 

@@ -255,7 +255,7 @@ export class SeedPool implements AsyncDisposable {
       running.progress = progress;
       onPending?.(progress.pending);
     };
-    this.running.add(running);
+    if (job.isBeside !== true) this.running.add(running);
     try {
       return await this.#execute(job, threads, onProgress, AbortSignal.any([signal, cancelled, dropped.signal]));
     } catch (error) {

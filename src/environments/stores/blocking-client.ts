@@ -1,15 +1,16 @@
 /**
  * The rule for a store's client that blocks its event loop, as an endless loop or `execSync` does. All clients and their
  * timeouts share that loop, so the store would seem not to answer. The command therefore ends with an error, before any
- * timeout that could blame the store. `real/client-watch.ts` measures real time, and the simulation virtual time.
+ * timeout that could blame the store. `real/client-watch.ts` measures a block in real time. The simulation measures it in
+ * virtual time.
  */
 import { BlockedError } from '../../core/errors.ts';
 import { withPosition } from '../../core/observed/stack-trace.ts';
 
 /**
- * How long a client may block, in milliseconds. Blocks in quick succession add up. While the nodes start, no timeout
- * leads to a verdict, and libraries may be loading. Afterward, the limit is below the shortest fixed deadline, which is
- * the 5 s in which the data of a race must settle. A run with shorter deadlines lowers it, but not below `min`.
+ * How long a client may block, in milliseconds. Blocks in quick succession add up. `start` applies while the nodes
+ * start. It is longer, because libraries may still be loading, and no timeout can blame the store yet. `run` is below the
+ * shortest fixed deadline: the 5 s for a race's data to settle. A run with shorter deadlines lowers it, but not below `min`.
  */
 export const blockLimitsMs = { start: 10_000, run: 4_000, min: 1_000 } as const;
 
@@ -32,13 +33,16 @@ export interface ThreadSample {
 
 /**
  * Measures how long a client has blocked a thread. Only the time for which the thread sleeps or computes counts, so an
- * overloaded machine adds nothing. It counts samples and not elapsed time, so neither does a suspended one.
+ * overloaded machine adds nothing. It counts samples and not elapsed time, so suspending the machine adds nothing either.
  */
 export class BlockMeter {
   #previous: ThreadSample | undefined;
   #blockedMs = 0;
 
-  /** Must be called every `sampleIntervalMs`. Returns the blocked time, less the time for which the loop has run since. */
+  /**
+   * Must be called every `sampleIntervalMs`. Returns the accumulated blocked time. Each interval in which the loop runs
+   * subtracts one interval from it.
+   */
   add(sample: ThreadSample): number {
     const previous = this.#previous;
     this.#previous = sample;

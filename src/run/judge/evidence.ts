@@ -1,16 +1,16 @@
 /**
- * The rule of evidence, which every command applies to every run. A run is in one of four states:
+ * The rule of evidence, which every harness command applies to every run. A run is in one of four states:
  *
  * - `failed`: it has shown something that a slow machine cannot explain, such as a crash, a failed integrity check, or
- *   data that stayed lost for the whole wait. It counts without a rerun. Repeating it only decides whether it can be shrunk
- *   and replayed.
+ *   data that stayed lost for the whole wait. One occurrence is enough. Reruns only show whether the failure can be
+ *   shrunk and replayed.
  * - `unexplained`: it has seen something that may be a failure, but that harness can neither prove nor excuse. The run is
  *   saved and named, and its command cannot exit with 0 unless a known failure tolerates the observation.
  * - `too-little`: it has seen nothing wrong, but has not tested enough. A search can pass with a few such runs.
  * - `passed`.
  *
- * Only a control run that removes a cause, such as a clock fault, can clear what a run has seen. A rerun of the same plan
- * cannot.
+ * A passing rerun dismisses nothing. Only a passing control run does, which is the same plan without a suspected cause, such
+ * as a clock fault.
  */
 import { ofKind } from '../../core/observed/observations.ts';
 import { type FailureId, distinctSymptoms } from '../../report/failure-id.ts';
@@ -32,7 +32,7 @@ export function weigh({ kind, symptoms }: Judged): Evidence {
 /** Whether the run has failed or has an unexplained observation, so that it must be saved and named. */
 export const hasSeen = (run: Judged): boolean => ['failed', 'unexplained'].includes(weigh(run));
 
-/** The fraction of a passing command's runs that may have tested too little. */
+/** A search or a sweep can pass if at most this fraction of its runs has tested too little. */
 export const maxTooLittle = 0.2;
 
 /** Returns the identity of an unexplained observation, such as a silent node. */
@@ -42,7 +42,7 @@ export const toObservation = (finding: string, message?: string): FailureId => (
   ...(message !== undefined && { message }),
 });
 
-/** A race that recurs too rarely gets the identity that it would have if it were confirmed. One known failure covers both. */
+/** An unconfirmed race has the same identity as a confirmed one, so that one known failure matches both. */
 function identifyUnexplained(seen: Unexplained): FailureId {
   if (seen.kind !== 'race') return toObservation(seen.kind, 'sessions' in seen ? seen.sessions : undefined);
   const { anomaly } = seen;
@@ -63,6 +63,6 @@ export function listObservations({
     if (reason.kind === 'coverage' && ofKind(reason.observations ?? [], 'spin').length > 0)
       return [toObservation('spin')];
   }
-  // A checker or the simulation has run out of its budget, or a control run has failed.
+  // A checker or the simulation has run out of its budget, or the system has failed in a control run.
   return outcome.kind === 'unknown' ? [toObservation('undecided', reasonData[0]?.kind)] : [];
 }
