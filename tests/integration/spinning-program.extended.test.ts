@@ -46,8 +46,8 @@ it('explore names the first seed that spins at once, and does not pass', needs(w
   using project = new TempProject();
   writeProgram(project, 'node.py', python("body.get('node_id') == 'n3'"));
   const { code, out, err } = await explore(project, 'node.py', '--seeds 2 --node-count 4');
-  expect([code, out]).toEqual([2, expect.stringContaining('Seed 1: n3 spins')]);
-  expect(err.match(/^Seed \d+: .* It spins at node\.py/gm)).toHaveLength(1);
+  expect([code, out]).toEqual([2, expect.stringMatching(/Seed 1 and 1 other: .* on n3, .* It spins at node\.py/)]);
+  expect(err.match(/^Seed \d+\b.* It spins at node\.py/gm)).toHaveLength(1);
 });
 
 it('explore names the loop of a goroutine', needs(whyNoSupervisor), async () => {

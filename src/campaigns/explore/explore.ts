@@ -38,6 +38,7 @@ import { judgeFutile, judgeSeeds } from './search-verdict.ts';
 import { Deadline, startClock } from '../time-budget.ts';
 import type { SeedRotation } from './tables/seed-kind.ts';
 import { saveResumable } from './resumable-totals.ts';
+import { hasSeen } from '../../run/judge/evidence.ts';
 
 export type ExploreEvent =
   | PlanningEvent
@@ -194,7 +195,9 @@ async function runSearch(search: Search, pool: SeedPool, { emit }: Observer<Expl
     onResult: (result, totals) => {
       examples.add(result);
       if (isCoveredCase(result)) coveredCases++;
-      if (isStopped(result) && stoppedSeeds++ === 0) note(setup.observer, `Seed ${result.seed}: ${result.reasons[0]}`);
+      // A seed with an unexplained observation has already been named.
+      if (isStopped(result) && !hasSeen(result) && stoppedSeeds++ === 0)
+        note(setup.observer, `Seed ${result.seed}: ${result.reasons[0]}`);
       explainExit(result);
       saveProgress(totals, result);
     },
