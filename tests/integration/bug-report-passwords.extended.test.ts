@@ -64,12 +64,14 @@ it('the report of a disk sweep shows the password nowhere', async () => {
   expect(reports).not.toContain('sunshine');
 });
 
-it('the reports of a search show the password nowhere, although a worker thread recorded their runs', async () => {
+it('the bug report and the logs of a search show the password nowhere, although a worker recorded the run', async () => {
   using project = createProject();
   plantCrash(project);
-  const flags = '--node-count 1 --seed 1 --seeds 4 --keep-going --no-shrink';
+  const flags = '--node-count 1 --seed 1 --seeds 4 --keep-going';
   expect((await project.harness('explore', '--system', './lists.mjs', ...flags.split(' '))).code).toBe(1);
   const reports = readReports(project).join('\n');
   expect(reports).toContain('as ${LISTS_LOGIN}');
-  expect(reports).not.toContain('sunshine');
+  const logs = globSync(project.path('store/**/node.log')).map((path) => readFileSync(path, 'utf8'));
+  expect(logs.length).toBeGreaterThan(1);
+  expect([reports, ...logs].join('\n')).not.toContain('sunshine');
 });

@@ -34,7 +34,7 @@ it("a seed's failed start suggests a command that begins with the name of the pr
   using project = new TempProject();
   copyFileSync(new URL('../../examples/commands/lists.mjs', import.meta.url), project.path('lists.mjs'));
   writeFileSync(project.path('server.mjs'), 'process.exit(3);');
-  const { err } = await project.harness('explore', '--system', './lists.mjs', '--seed', '1');
+  const { err } = await project.harness('explore', '--system', './lists.mjs', '--seed', '1', '--env', 'sim');
   expect(err).toMatch(/fails there too: \S*harness test --system .* --env local/);
 });
 
